@@ -2,10 +2,9 @@
 SHELL := /bin/sh packaging/toolchain bash
 .DEFAULT_GOAL := help
 JOBS ?= $(shell packaging/jobs)
-TESTS := unit test sdks lint faults integration browser e2e short-chaos sanitizers coverage
-ON_CLUSTER := $(filter test integration browser e2e short-chaos coverage,$(MAKECMDGOALS))
+ON_CLUSTER := $(filter test integration browser e2e short-chaos coverage frameworks ci,$(MAKECMDGOALS))
 
-.PHONY: help setup build dev demo $(TESTS) run-tests verify frameworks chaos soak fuzz bench setup-image setup-package image manifests package release publish docs format clean
+.PHONY: help setup build dev demo run-tests verify chaos soak fuzz bench setup-image setup-package image manifests package release publish docs format clean
 
 help: ## this list
 	@sed -n 's/^\([a-z0-9-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 18
@@ -30,41 +29,38 @@ demo: ## the main job, five at a time: as root thirty pods of a Job on a node, e
 	@tests/cluster/cluster estimate
 	@tests/run/demo
 
-unit: ## unit tests and a short simulation; no root, no cluster. Here and below, T=REGEX picks tests by name
-test: ## make unit, then the main tests of each feature on a real control plane
-sdks: ## unit tests of the SDKs for Python and Go, with go vet and the race detector; no cluster
-lint: ## format, layering, new scripts, the SDKs, clang-tidy on changed files (ALL=1: on all)
-faults: ## the whole simulation, its deliberate faults, and the model of the grant protocol
-integration: ## the other tests on a real control plane, and those of the test cluster itself
-browser: ## one test of the dashboard in Chromium
-e2e: ## real Pods on a node; needs root
-short-chaos: ## two minutes of faults on a real API server, and how exactly claims expire
-sanitizers: ## unit tests and a short simulation under the sanitizers for addresses and undefined behaviour
-coverage: ## the lines and branches that make test reaches in each folder, and a page with each line
+# tests/run/table.py says what these targets run. All that are typed together are one run, with one sum at its end.
+unit: run-tests ## unit tests and a short simulation; no root, no cluster. Here and below, T=REGEX picks tests by name
+test: run-tests ## make unit, then the main tests of each feature on a real control plane
+sdks: run-tests ## unit tests of the SDKs for Python and Go, with go vet and the race detector; no cluster
+lint: run-tests ## format, layering, new scripts, the SDKs, clang-tidy on changed files (ALL=1: on all)
+faults: run-tests ## the whole simulation, its deliberate faults, and the model of the grant protocol
+integration: run-tests ## the other tests on a real control plane, and those of the test cluster itself
+browser: run-tests ## one test of the dashboard in Chromium
+e2e: run-tests ## real Pods on a node; needs root
+short-chaos: run-tests ## two minutes of faults on a real API server, and how exactly claims expire
+sanitizers: run-tests ## unit tests and a short simulation under the sanitizers for addresses and undefined behaviour
+coverage: run-tests ## the lines and branches that make test reaches in each folder, and a page with each line
+frameworks: run-tests ## the real Tekton, Argo Workflows, Kueue, Argo CD, Velero and other tools on a node; needs root, and builds or installs them once
+ci: run-tests ## what .ci/run runs: test, sdks, lint, integration, browser, short-chaos, and as root e2e
 
-# All that are typed together are one run, with one sum at its end.
-$(TESTS): run-tests ; @:
+.SILENT: # or make would print "Nothing to be done" for them after the sum
 run-tests: export ONLY_TESTS := $(value T)
 run-tests:
 	@packaging/setup $(if $(ON_CLUSTER),--test,--unit)
 	@$(if $(ON_CLUSTER),tests/cluster/cluster estimate)
-	@tests/run/test --only "$$ONLY_TESTS" $(filter $(TESTS),$(MAKECMDGOALS))
+	@tests/run/test --only "$$ONLY_TESTS" $(filter-out verify,$(MAKECMDGOALS))
 
 verify: export ONLY_PARTS := $(value T)
 verify: ## before a release: the long form of all tests, in named parts (T=REGEX picks some, LIST=1 lists them)
 	@packaging/setup --unit
 	@tests/run/verify $(if $(LIST),--list) "$$ONLY_PARTS"
 
-frameworks: export ONLY_TESTS := $(value T)
-frameworks: ## the real Tekton, Argo Workflows, Kueue, Argo CD, Velero and other tools on a node; needs root, and builds or installs them once (T=REGEX)
-	@packaging/setup --unit
-	@tests/run/test --only "$$ONLY_TESTS" frameworks
-
 fuzz: ## fuzz every parser of outside bytes: DURATION=10m for all together, ONLY=REGEX some of them
 	@packaging/setup --clang
 	@cmake --preset fuzz --log-level=WARNING >/dev/null
 	@cmake --build --preset fuzz -j $(JOBS)
-	@tests/fuzz/run --keep --total '$(or $(DURATION),1m)' --jobs '$(JOBS)' $(if $(ONLY),--only '$(ONLY)')
+	@tests/run/pytest tests/fuzz --duration '$(or $(DURATION),1m)' -n '$(JOBS)' $(if $(ONLY),--only '$(ONLY)')
 
 soak: ## random worlds of the simulation on all cores for DURATION=10m, or as long as one likes
 	@packaging/setup --unit
@@ -72,7 +68,8 @@ soak: ## random worlds of the simulation on all cores for DURATION=10m, or as lo
 
 chaos: build ## faults on a real API server for DURATION=30m (SEED=N: the same faults again); TTL=1: how exactly claims expire
 	@packaging/setup --cluster --faults
-	@tests/run/chaos --duration $(or $(DURATION),3m) $(if $(SEED),--seed $(SEED)) $(if $(TTL),--ttl)
+	@KONDUCTOR_BUILD=$${KONDUCTOR_BUILD:-$$PWD/build} $(if $(TTL),tests/chaos/ttl_accuracy --strict,\
+	  tests/run/pytest tests/chaos --duration $(or $(DURATION),3m) $(if $(SEED),--seed $(SEED)))
 
 bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 rewrites docs/reference/benchmarks.md)
 	@packaging/setup --cluster

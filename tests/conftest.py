@@ -1,4 +1,4 @@
-"""Fixtures and options of tests/integration and tests/e2e: docs/internals/development.md."""
+"""Fixtures and options of all tests that pytest runs: docs/internals/development.md."""
 import pytest
 
 pytest.register_assert_rewrite("harness")

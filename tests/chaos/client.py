@@ -101,5 +101,5 @@ class Client:
 
 if __name__ == "__main__":
     if "KONDUCTOR_BUILD" not in os.environ:
-        sys.exit("client.py is started by tests/chaos/run")
+        sys.exit("client.py is started by test_chaos.py")
     Client(**json.loads(sys.argv[1])).run()

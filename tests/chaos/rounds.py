@@ -130,5 +130,5 @@ class Workers:
 
 if __name__ == "__main__":
     if "KONDUCTOR_BUILD" not in os.environ:
-        sys.exit("rounds.py is started by tests/chaos/run")
+        sys.exit("rounds.py is started by test_chaos.py")
     Worker(**json.loads(sys.argv[1])).run()

@@ -44,7 +44,7 @@ def test_the_images_are_small_and_have_no_shell(world):
 
 
 def test_each_image_has_the_records_that_scanners_read(world):
-    """tests/packages/scan gives them to a real scanner."""
+    """tests/packages/test_scan.py gives them to a real scanner."""
     missing = {image: FOR_SCANNERS - files.keys() for image, files in images_of(world.first_dir / "konductor.tar")}
     assert missing == {image: set() for image in PROGRAMS}
 

@@ -1,5 +1,5 @@
 # Coverage-guided fuzzing of what reads bytes from outside, with libFuzzer: only in the preset `fuzz`, which compiles with
-# clang. One program a target; tests/fuzz/run runs them.
+# clang. One program a target; test_fuzz.py runs them.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   message(FATAL_ERROR "The fuzz targets need clang's libFuzzer: cmake --preset fuzz")
 endif()

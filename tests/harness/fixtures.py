@@ -22,6 +22,7 @@ from harness.node import NodeWorld
 from harness.world import World, wait_for
 
 RUN_DIR = pytest.StashKey[pathlib.Path]()  # what the processes of one run share: clusters, locks, PIDs
+ON_CLUSTERS = ("tests/integration/", "tests/e2e/", "tests/frameworks/")  # other tests get none
 FIRST_WORKER = "gw0"
 CLEANUP_SECONDS = 30  # for interrupted tests, before their clusters go
 
@@ -62,7 +63,7 @@ class Clusters:
         self.config, self.dir, self.worlds = config, config.stash[RUN_DIR], []
 
     def start(self, nodeids, workers):
-        if self.worlds or not nodeids:
+        if self.worlds or not any(nodeid.startswith(ON_CLUSTERS) for nodeid in nodeids):
             return
         make = world_class(nodeids)
         count = 1 if make is NodeWorld or len(nodeids) == 1 else workers

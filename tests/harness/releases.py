@@ -17,7 +17,7 @@ Test = Callable[..., None]
 
 def needs_release(test: Test) -> Test:
     """The test needs the git history, or the programs of the previous release. Their first build takes minutes, so `make test` leaves the test out."""
-    return pytest.mark.long(pytest.mark.former_release(test))
+    return pytest.mark.long(pytest.mark.previous_release(test))
 
 
 def files_of(world: World, commit: str, *paths: str) -> Path:

@@ -1,7 +1,7 @@
 """A plugin of pytest: a line for each test, and a second try for a few that were too slow."""
 import pytest
 
-from harness.fixtures import RUN_DIR, is_worker
+from harness.fixtures import ON_CLUSTERS, RUN_DIR, is_worker
 from harness.selection import name_of
 from harness.slowness import is_slowness
 from harness.world import THOROUGH
@@ -68,7 +68,9 @@ class Results:
         elif report.failed:
             crash = getattr(report.longrepr, "reprcrash", None)
             reason = (crash.message if crash else report.longreprtext).partition("\n")[0]
-            self.say(f"FAIL  {title}\n{reason}\n      again: {'/'.join(report.nodeid.split('/')[:2])}/run --only '{name.partition('[')[0]}$'")
+            self.say(f"FAIL  {title}\n{reason}")
+            if report.nodeid.startswith(ON_CLUSTERS):
+                self.say(f"      again: {'/'.join(report.nodeid.split('/')[:2])}/run --only '{name.partition('[')[0]}$'")
         elif report.passed and report.when == "call":
             self.say(f"{report.capstdout}ok    {title}")
 

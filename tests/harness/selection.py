@@ -1,4 +1,5 @@
 """A plugin of pytest: which tests run, and in which order."""
+import argparse
 import os
 import pathlib
 import re
@@ -27,10 +28,18 @@ def shard(text):
     return number - 1, count
 
 
+def duration(text):
+    """The seconds of "45", "45s", "10m" or "2h"."""
+    if not (match := re.fullmatch(r"(\d+)([smh]?)", text)):
+        raise argparse.ArgumentTypeError(f"{text!r} is no duration: write 45s, 10m or 2h")
+    return int(match[1]) * {"": 1, "s": 1, "m": 60, "h": 3600}[match[2]]
+
+
 def pytest_addoption(parser):
     group = parser.getgroup("konductor")
-    group.addoption("--only", default="", metavar="REGEX", help="only the tests whose FILE.FUNCTION matches, long ones too")
+    group.addoption("--only", default="", metavar="REGEX", help="only the tests whose FILE.FUNCTION or parameters match, long ones too")
     group.addoption("--shard", type=shard, metavar="I/N", help="one of N parts of the tests")
+    group.addoption("--duration", type=duration, default=120, metavar="TIME", help="of tests/chaos, or of all of tests/fuzz: 45s, 10m or 2h")
     group.addoption("--times", type=int, default=1, metavar="N", help="runs the tests N times, one at a time on one cluster")
 
 
@@ -61,7 +70,12 @@ def pytest_generate_tests(metafunc):
 def wants_long_tests(config):
     option = config.option
     by_name = option.only or option.keyword or any("::" in argument for argument in config.args)
-    return bool(THOROUGH or by_name or re.search(r"(?<!not )\b(long|former_release)\b", option.markexpr))
+    return bool(THOROUGH or by_name or re.search(r"(?<!not )\b(long|previous_release)\b", option.markexpr))
+
+
+def is_named(item, expression):
+    """Whether the expression matches the test's FILE.FUNCTION, or its parameters."""
+    return any(re.search(expression, part) for part in name_of(item.nodeid).removesuffix("]").split("[", 1))
 
 
 def place_of(item):
@@ -72,8 +86,7 @@ def place_of(item):
 @pytest.hookimpl(trylast=True)  # a shard is a part of what -m and -k leave
 def pytest_collection_modifyitems(config, items):
     with_long = wants_long_tests(config)
-    chosen = [item for item in items if re.search(config.option.only, name_of(item.nodeid).partition("[")[0])
-              and (with_long or not item.get_closest_marker("long"))]
+    chosen = [item for item in items if is_named(item, config.option.only) and (with_long or not item.get_closest_marker("long"))]
     if config.option.shard:
         first, step = config.option.shard
         chosen = chosen[first::step]

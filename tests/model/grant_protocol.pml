@@ -6,7 +6,7 @@
  * between any two. Whatever time, Pods and policy decide in the operator may be decided at any moment.
  *
  * What is checked: `check()` after every step, and the assertions in the steps. Each rule is a macro that -DNO_... leaves
- * out. tests/model/check runs all of it; README.md says what is not modelled, and how to read a trail.
+ * out. test_model.py runs all of it; README.md says what is not modelled, and how to read a trail.
  */
 
 /* ---- the configuration: -DLIMIT=2 ... --------------------------------------------------------------------------- */

@@ -1,7 +1,6 @@
-"""JUnit XML: reads what pytest and ctest write, and writes it for the other runners."""
+"""Reads the JUnit XML that pytest and ctest write."""
 import pathlib
 import re
-from collections.abc import Mapping
 from dataclasses import dataclass
 from xml.etree import ElementTree
 
@@ -46,13 +45,3 @@ def read(file: pathlib.Path) -> list[Case]:
         if key not in cases or not cases[key].failure:
             cases[key] = case_of(element)
     return list(cases.values())
-
-
-def write(file: pathlib.Path, suite: str, failures: Mapping[str, str]) -> None:
-    """`failures` has the reason by the name of each test; it is empty if the test passed."""
-    root = ElementTree.Element("testsuite", name=suite, tests=str(len(failures)), failures=str(sum(map(bool, failures.values()))))
-    for name, reason in failures.items():
-        element = ElementTree.SubElement(root, "testcase", classname=suite, name=name)
-        if reason:
-            ElementTree.SubElement(element, "failure", message=re.sub(r"[\x00-\x1f]", " ", reason))
-    ElementTree.ElementTree(root).write(file, encoding="utf-8", xml_declaration=True)

@@ -1,14 +1,16 @@
 """What `make test` and `make verify` share: commands that run as stages, each with its time, and the sum over their tests."""
 import contextlib
+import enum
 import os
 import pathlib
 import re
+import shlex
 import signal
 import subprocess
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import CancelledError, ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from typing import IO
@@ -22,14 +24,42 @@ COMPILERS = os.environ.get("JOBS") or subprocess.check_output([ROOT / "packaging
 IS_ROOT = os.geteuid() == 0
 REAP = str(ROOT / "tests/run/reap")
 NOTHING_MATCHES = 5  # the exit code of a runner that has no test of that name
-# What the tests on real servers run.
-PROGRAMS = ["plugin-api/all", "operator/all", "plugins/all", "kondctl/all", "tests/plugins/all", "sim_differential_script"]
-
-# The options by which a runner writes JUnit.
-JUNITXML = "--junitxml"
-CTEST_JUNIT = "--output-junit"
 # Thousands of passing lines hide the failing one.
-NOISE = re.compile(r"^\s+Start\s+\d+:|^\s*\d+/\d+ Test .*Passed|^\[\d+/\d+\]")
+NOISE = re.compile(r"^\s+Start\s+\d+:|^\s*\d+/\d+ Test .*Passed|^\[\d+/\d+\]|^ok .* \(0\.\d s\)$")
+
+
+class When(enum.Enum):
+    """How tests/run/test overlaps the rows of a run."""
+
+    IDLE = enum.auto()  # reads no clock, so it can run on the idle time of ON_SERVERS
+    TIMED = enum.auto()  # has timeouts, so only what it needs is built on idle time
+    ON_SERVERS = enum.auto()  # needs only the programs of the build `dev`, and leaves some idle time
+
+
+@dataclass(frozen=True)
+class Runner:
+    junit: str = ""  # the option by which a command writes JUnit; without one, the command counts as one test
+    only: str | None = None  # the options that select tests by the expression {}; without them, T= leaves the command out
+
+
+PYTEST = Runner("--junitxml", "--only {}")
+CTEST = Runner("--output-junit", "--no-tests=ignore -R {}")
+WHOLE_SUITE = Runner("--junitxml")
+
+
+@dataclass(frozen=True)
+class Row:
+    """One command of table.py."""
+
+    name: str
+    targets: str  # of the Makefile, separated by spaces
+    needs: list[str]  # installations and builds, which rows share
+    command: str  # for bash
+    runner: Runner = Runner()
+    when: When = When.TIMED
+    subset: str = ""  # the options that select tests, unless T= does
+    lacks: str = ""  # what this machine lacks to run it
+    limit: int = 20 * 60  # seconds; make verify reports a command that takes longer
 
 
 @dataclass(frozen=True)
@@ -54,9 +84,9 @@ def junit_file(stage: str) -> pathlib.Path:
     return ROOT / "build/junit" / f"{'-'.join(re.findall(r'[A-Za-z0-9.]+', stage))}.xml"
 
 
-def start_on_idle_time(command: Sequence[str], output: IO[str] | int, env: Mapping[str, str] | None = None) -> subprocess.Popen[bytes]:
+def start_on_idle_time(command: Sequence[str], output: IO[str] | int) -> subprocess.Popen[bytes]:
     """The command gets only what others leave of the processors. Ctrl-C does not reach it: call interrupt()."""
-    process = subprocess.Popen(["chrt", "--idle", "0", *command], cwd=ROOT, env={**os.environ, **(env or {})}, start_new_session=True,
+    process = subprocess.Popen(["chrt", "--idle", "0", *command], cwd=ROOT, start_new_session=True,
                                stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT)
     with contextlib.suppress(OSError):  # where the kernel shares by session, a priority counts only within one
         pathlib.Path(f"/proc/{process.pid}/autogroup").write_text("19", encoding="ascii")
@@ -128,22 +158,22 @@ class Stages:
                 last = line.strip() or last
         return last[:400]
 
-    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, float, str]:
+    def execute(self, command: Sequence[str]) -> tuple[int, float, str]:
         """Returns the exit code, the CPU seconds, and the line that the command printed last."""
-        with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **(env or {})}, text=True, errors="replace",
+        with subprocess.Popen(command, cwd=ROOT, text=True, errors="replace",
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             # Read to the end even after an interruption. With a closed pipe, the command would die before it has stopped its clusters.
             with interruption_passed_to(process):
                 last = self.show(process.stdout or ())
             return *wait_for_exit(process), last
 
-    def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True, env: Mapping[str, str] | None = None) -> bool:
+    def run(self, name: str, *command: str, writes_junit: bool = False, is_test: bool = True) -> bool:
         """Counts the tests in junit_file(name) if the command writes it. Any other command is one test, or counts only if it fails."""
         began, file = time.monotonic(), junit_file(name)
         file.parent.mkdir(parents=True, exist_ok=True)
         file.unlink(missing_ok=True)
         self.say(f"\n=== {name}")
-        code, cpu, last = self.execute([REAP, *command], env)
+        code, cpu, last = self.execute([REAP, *command])
         cases = [junit.Case(name)] if is_test and not writes_junit and code == 0 else []
         error = f"exit code {code}: {last}" if code != 0 else ""
         if writes_junit and self.only and code == NOTHING_MATCHES:
@@ -167,26 +197,28 @@ class Stages:
             self.prepared[command] = self.run(name, *command, is_test=False)
         return self.prepared[command]
 
-    def setup(self, *tasks: str) -> bool:
-        return self.once(f"setup {' '.join(tasks)}", "packaging/setup", *tasks)
+    def provide(self, need: str) -> bool:
+        """A need is `setup TASK...` for packaging/setup, `build PRESET [TARGET...]`, or any other command."""
+        match need.split():
+            case ["setup", *tasks]:
+                return self.once(need, "packaging/setup", *tasks)
+            case ["build", preset, *targets]:
+                command = ["cmake", "--build", "--preset", preset, "-j", COMPILERS, *(["--target", *targets] if targets else [])]
+                return self.once(f"configure {preset}", "cmake", "--preset", preset, "--log-level=WARNING") and self.once(f"build {preset}", *command)
+            case command:
+                return self.once(need, *command)
 
-    def configure(self, preset: str) -> bool:
-        return self.once(f"configure {preset}", "cmake", "--preset", preset, "--log-level=WARNING")
+    def prepare(self, row: Row) -> bool:
+        return all(map(self.provide, row.needs))
 
-    def build(self, preset: str, *targets: str) -> bool:
-        command = ["cmake", "--build", "--preset", preset, "-j", COMPILERS, *(["--target", *targets] if targets else [])]
-        return self.configure(preset) and self.once(f"build {preset}", *command)
-
-    def ctest(self, preset: str, labels: str, *options: str, env: Mapping[str, str] | None = None) -> bool:
-        name = f"tests {preset} ({labels})"
-        chosen = ["-R", self.only, "--no-tests=ignore"] if self.only else []
-        return self.run(name, "ctest", "--preset", preset, "-j", CORES, "-L", labels, *options, *chosen, CTEST_JUNIT, str(junit_file(name)),
-                        writes_junit=True, env=env)
-
-    def runner(self, name: str, *command: str, env: Mapping[str, str] | None = None) -> bool:
-        """For a command that knows --junitxml. One that does not know --only must not be run with `only`."""
-        chosen = ["--only", self.only] if self.only else []
-        return self.run(name, *command, *chosen, JUNITXML, str(junit_file(name)), writes_junit=True, env=env)
+    def take(self, row: Row) -> Cost | None:
+        """Runs the row's command, unless something that it needs has failed."""
+        if not self.prepare(row):
+            return None
+        chosen = (row.runner.only or "").format(shlex.quote(self.only)) if self.only else row.subset
+        report = f"{row.runner.junit} {shlex.quote(str(junit_file(row.name)))}" if row.runner.junit else ""
+        self.run(row.name, "bash", "-eo", "pipefail", "-c", f"{row.command} {chosen} {report}", writes_junit=bool(report))
+        return self.costs[-1]
 
     def sum_up(self) -> bool:
         """Prints the last lines. Returns whether nothing has failed."""
@@ -213,12 +245,12 @@ class IdleStages(Stages):
     def say(self, line: str) -> None:
         self.lines.append(line)
 
-    def execute(self, command: Sequence[str], env: Mapping[str, str] | None) -> tuple[int, float, str]:
+    def execute(self, command: Sequence[str]) -> tuple[int, float, str]:
         with tempfile.TemporaryFile("w+", errors="replace") as output:
             with self.lock:
                 if self.is_cancelled:
                     raise CancelledError
-                self.process = process = start_on_idle_time(command, output, env)
+                self.process = process = start_on_idle_time(command, output)
             code, cpu = wait_for_exit(process)
             output.seek(0)
             return code, cpu, self.show(output)

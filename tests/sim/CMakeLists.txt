@@ -8,10 +8,6 @@ add_executable(sim_differential_script differential_script.cpp)
 target_link_libraries(sim_differential_script PRIVATE konductor_sim_model konductor_warnings)
 konductor_use_precompiled(sim_differential_script values)
 
-find_package(Python3 3.11 COMPONENTS Interpreter REQUIRED)
-add_test(NAME fault_proxy COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/support/fault_proxy/fault_proxy_test.py)
-set_tests_properties(fault_proxy PROPERTIES LABELS proxy) # reads a clock, which the tests of `faults` do not
-
 # Plugins are linked in, so that a fault can replace their code. The one symbol that each exports gets a name of its own,
 # and so does the address sanitizer's mark of it.
 set(simulated_plugins semaphore barrier lease once pool ratelimit rwlock window)

@@ -24,7 +24,7 @@ def administrator(world: World, request: pytest.FixtureRequest) -> Iterator[Typi
         yield typist
 
 
-@pytest.mark.former_release
+@pytest.mark.previous_release
 @pytest.mark.parametrize("commit", [V0_4_0, PREVIOUS])  # Helm has stored the values of that chart, and 0.4.0 lacks many of today's
 def test_upgrade_rollback_and_restore_keep_the_settings(administrator: Typist, commit: str) -> None:
     def programs_after(*commands: str) -> dict[str, list[str]]:

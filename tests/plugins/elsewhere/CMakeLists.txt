@@ -6,12 +6,7 @@ foreach(place a_git_url an_installed_package)
 endforeach()
 add_test(NAME PluginElsewhere.primitives_need_only_the_installed_package
   COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/primitives.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-add_test(NAME PluginElsewhere.verify_passes_good_plugins_and_names_each_fault
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/verify.py ${PROJECT_BINARY_DIR})
-add_test(NAME PluginElsewhere.is_hardened_unless_its_author_objects
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/hardening.py ${PROJECT_SOURCE_DIR})
-set_tests_properties(PluginElsewhere.primitives_need_only_the_installed_package PluginElsewhere.is_hardened_unless_its_author_objects
-  PluginElsewhere.verify_passes_good_plugins_and_names_each_fault PROPERTIES LABELS lint)
+set_tests_properties(PluginElsewhere.primitives_need_only_the_installed_package PROPERTIES LABELS lint)
 
 add_executable(many_decisions many_decisions.cpp)
 target_link_libraries(many_decisions PRIVATE konductor::kondctl_verify konductor_warnings)

@@ -45,7 +45,7 @@ konductor_test(NAME unit_client
     client/watch_polling_test.cpp
   LINK konductor::kube_client)
 
-# Threads and child processes: what has this label runs under the thread sanitizer too (tests/run/verify).
+# Threads and child processes: what has this label runs under the thread sanitizer too (make verify).
 konductor_test(NAME unit_io LABEL unit_io
   SOURCES
     ${PROJECT_SOURCE_DIR}/tests/support/scripted_server.cpp

@@ -1,10 +1,5 @@
-#!/usr/bin/env python3
 """Which lines of a page are commands."""
-import pathlib
-import sys
-import unittest
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness.cases import each
 from harness.pages import commands_of, steps_of
 
 # name, page, commands
@@ -20,16 +15,11 @@ PAGES = [
 ]
 
 
-class Pages(unittest.TestCase):
-    def test_commands_of_a_page(self) -> None:
-        for name, page, commands in PAGES:
-            with self.subTest(name):
-                self.assertEqual(commands_of(page), commands)
-
-    def test_steps_have_the_output_below_their_command(self) -> None:
-        page = "```\nmake\n```\n```yaml\na: b\n```\n```console\n$ quiet &\n$ loud\none\n\ntwo\n```\n"
-        self.assertEqual(steps_of(page), [("make", None), ("quiet &", ""), ("loud", "one\n\ntwo\n")])
+@each("name, page, commands", PAGES)
+def test_commands_of_a_page(name, page, commands):
+    assert commands_of(page) == commands
 
 
-if __name__ == "__main__":
-    unittest.main()
+def test_steps_have_the_output_below_their_command():
+    page = "```\nmake\n```\n```yaml\na: b\n```\n```console\n$ quiet &\n$ loud\none\n\ntwo\n```\n"
+    assert steps_of(page) == [("make", None), ("quiet &", ""), ("loud", "one\n\ntwo\n")]

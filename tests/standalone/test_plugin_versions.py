@@ -1,10 +1,9 @@
-#!/usr/bin/env python3
 """tests/run/plugin-versions, on small repositories."""
 import subprocess
 import sys
-import tempfile
-import unittest
 from pathlib import Path
+
+from harness.cases import each
 
 CHECK = Path(__file__).resolve().parents[1] / "run/plugin-versions"
 ENTRY, CHANGELOG, PRESETS = "plugins/pool/entry.cpp", "plugins/pool/CHANGELOG.md", "plugins/pool/CMakePresets.json"
@@ -41,19 +40,13 @@ def write(folder, files):
         Path(folder, name).write_text(text)
 
 
-class PluginVersions(unittest.TestCase):
-    def test_each_case(self):
-        for name, tag, released, changes, fault in CASES:
-            with self.subTest(name), tempfile.TemporaryDirectory() as folder:
-                write(folder, COMMON | released)
-                git = "git", "-C", folder, "-c", "user.name=test", "-c", "user.email=test@localhost"
-                for command in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "--message=Release"], ["tag", "--no-sign", tag]):
-                    subprocess.run([*git, *command], check=True, capture_output=True)
-                write(folder, changes)
-                done = subprocess.run([sys.executable, CHECK, folder], check=False, capture_output=True, text=True)
-                self.assertIn(fault or "0 faults in 1 plugins", done.stdout, done.stderr)
-                self.assertEqual(done.returncode, 1 if fault else 0)
-
-
-if __name__ == "__main__":
-    unittest.main()
+@each("name, tag, released, changes, fault", CASES)
+def test_each_case(tmp_path, name, tag, released, changes, fault):
+    write(tmp_path, COMMON | released)
+    git = "git", "-C", tmp_path, "-c", "user.name=test", "-c", "user.email=test@localhost"
+    for command in (["init"], ["add", "."], ["commit", "--no-gpg-sign", "--message=Release"], ["tag", "--no-sign", tag]):
+        subprocess.run([*git, *command], check=True, capture_output=True)
+    write(tmp_path, changes)
+    done = subprocess.run([sys.executable, CHECK, tmp_path], check=False, capture_output=True, text=True)
+    assert (fault or "0 faults in 1 plugins") in done.stdout, done.stderr
+    assert done.returncode == (1 if fault else 0)

@@ -1,21 +1,17 @@
-#!/usr/bin/env python3
-"""Runs Syft on each image of an archive. It must list Debian, and exactly the packages that the image has files of.
+"""Runs Syft on each image of `make image`. It must list Debian, and exactly the packages that the image has files of.
 
-Run it on the machine that made the archive. It finds those packages by the checksums and paths of the files, not by the image's records.
+Run it on the machine that made the images. It finds those packages by the checksums and paths of the files, not by the image's records.
 """
-import argparse
 import hashlib
 import io
 import json
 import os
-import sys
 import tarfile
 import tempfile
-from functools import partial
 from pathlib import Path
 from typing import Any
 
-from results import passes, summed_up
+import pytest
 from root import output_of
 
 PROJECT = Path(__file__).resolve().parents[2]
@@ -89,20 +85,10 @@ def syft_lists_the_packages(syft: Path, archive: tarfile.TarFile, image: Json) -
         print(f"      {name} {version}")
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("archive", nargs="?", type=Path, default=PROJECT / "build/konductor-image.tar", help="default: that of make image")
-    path = parser.parse_args().archive
-    if not path.is_file():
-        parser.error(f"there is no {path}: run make image")
+@pytest.mark.parametrize("name", sorted(IMAGES))
+def test_syft_lists_debian_and_the_packages(name):
     syft = Path(output_of(PROJECT / "packaging/setup", "--path", "syft").strip())
-    with tarfile.open(path) as archive:
+    with tarfile.open(PROJECT / "build/konductor-image.tar") as archive:
         images = {image["RepoTags"][0].partition(":")[0]: image for image in json.load(archive.extractfile("manifest.json"))}
-        if images.keys() != IMAGES:
-            parser.error(f"{path} has the images {sorted(images)}, but this test is for {sorted(IMAGES)}")
-        return summed_up([passes(f"Syft lists Debian and the packages of {name}", partial(syft_lists_the_packages, syft, archive, image))
-                          for name, image in images.items()])
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+        assert images.keys() == IMAGES
+        syft_lists_the_packages(syft, archive, images[name])

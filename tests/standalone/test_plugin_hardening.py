@@ -1,14 +1,13 @@
-#!/usr/bin/env python3
-"""hardening.py PROJECT: builds a plugin with konductor_add_plugin under several settings, and checks which protections it has."""
+"""Builds a plugin with konductor_add_plugin under several settings, and checks which protections it has."""
 import os
 import re
 import subprocess
-import sys
 import tempfile
-import unittest
 from pathlib import Path
 
-PROJECT = sys.argv.pop(1)
+from harness.cases import each
+from harness.world import ROOT
+
 CMAKE = """cmake_minimum_required(VERSION 3.25)
 project(lamp LANGUAGES C CXX)
 add_subdirectory("{project}" konductor)
@@ -49,7 +48,7 @@ def protections(arguments, more):
         def run(*command):
             return subprocess.check_output(command, cwd=folder, env={**os.environ, **PLAIN, "LC_ALL": "C"}, text=True)
 
-        Path(folder, "CMakeLists.txt").write_text(CMAKE.format(project=PROJECT, more=more))
+        Path(folder, "CMakeLists.txt").write_text(CMAKE.format(project=ROOT, more=more))
         Path(folder, "lamp.cpp").write_text(SOURCE)
         run("cmake", "-B", "build", *arguments)
         commands = run("cmake", "--build", "build", "--verbose")
@@ -60,12 +59,6 @@ def protections(arguments, more):
         return {name for name, is_found in found.items() if is_found} | levels
 
 
-class HardeningTest(unittest.TestCase):
-    def test_a_plugin_has_the_protections_that_its_settings_allow(self):
-        for name, arguments, more, expected in CASES:
-            with self.subTest(name):
-                self.assertEqual(protections(arguments, more), expected)
-
-
-if __name__ == "__main__":
-    unittest.main()
+@each("name, arguments, more, expected", CASES)
+def test_a_plugin_has_the_protections_that_its_settings_allow(name, arguments, more, expected):
+    assert protections(arguments, more) == expected

@@ -1,22 +1,17 @@
-#!/usr/bin/env python3
-"""Checks what `packaging/release/cross arm64` made, and runs its programs under qemu-aarch64. Needs root, and `make package` to compare with.
-
-arm64   ends with one line `N passed, N failed`.
-"""
-import argparse
+"""Checks what `packaging/release/cross arm64` made, and runs its programs under qemu-aarch64. Needs root, and `make package` to compare with."""
 import contextlib
 import json
-import os
 import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
 from hardening import check_hardening
-from results import passes, summed_up
 from root import ENVIRONMENT, KINDS, output_of
 
+pytestmark = [pytest.mark.root, pytest.mark.timeout(0)]
 PROJECT = Path(__file__).resolve().parents[2]
 OF_AMD64 = PROJECT / "build/packages"
 PACKAGES = PROJECT / "build/arm64/packages"
@@ -27,6 +22,12 @@ AARCH64 = 183  # e_machine of ELF
 NEWER_THAN_DEBIAN = {"libstdc++.so.6": b"GLIBCXX_3.4.34", "libgcc_s.so.1": b"GCC_14.0"}
 # $1 is /mnt in the root $0. The mounts are gone with the command.
 ENTER = 'mount -t proc proc "$0/proc" && mount --bind "$1" "$0/mnt" && root=$0 && shift && exec chroot "$root" qemu-aarch64 "$@"'
+
+
+@pytest.fixture(scope="module", autouse=True)
+def packages_exist():
+    assert any(OF_AMD64.glob("*.deb")), f"there are no packages to compare with in {OF_AMD64}: run make package"
+    assert PACKAGES.exists() and IMAGES.exists(), f"there is no {PACKAGES} or no {IMAGES}: run packaging/release/cross arm64"
 
 
 def cross_root() -> Path:
@@ -99,13 +100,13 @@ def check_gcc_runtime(tree: Path) -> None:
             assert symbol_version in file.read_bytes(), f"{file.relative_to(tree)} is not the cross compiler's file"
 
 
-def has_each_package_of_amd64() -> None:
+def test_has_each_package_of_amd64():
     expected = {file.name.replace("amd64", "arm64").replace("x86_64", "aarch64") for file in OF_AMD64.iterdir()}
     found = {file.name for file in PACKAGES.iterdir()}
     assert found == expected, f"missing: {sorted(expected - found)}, too many: {sorted(found - expected)}"
 
 
-def packages_say_their_architecture() -> None:
+def test_packages_say_their_architecture():
     for package in [*PACKAGES.glob("*.deb"), *PACKAGES.glob("*.rpm")]:
         with unpacked(package.name) as tree:
             has_programs = bool(programs_in(tree))
@@ -116,7 +117,7 @@ def packages_say_their_architecture() -> None:
         assert said == expected, f"{package.name} says {said}, not {expected}"
 
 
-def files_are_hardened_and_need_no_newer_libraries_than_rhel_9_has() -> None:
+def test_files_are_hardened_and_need_no_newer_libraries_than_rhel_9_has():
     check_hardening(PACKAGES)
 
 
@@ -126,19 +127,19 @@ def packages_run(pattern: str, prefix: str) -> None:
         programs_run(tree, {"kondctl", "konductor"}, prefix=prefix)
 
 
-def debs_run() -> None:
+def test_debs_run():
     packages_run("*.deb", "/mnt/usr")
 
 
-def rpms_run() -> None:
+def test_rpms_run():
     packages_run("*.rpm", "/mnt/usr")
 
 
-def the_archive_runs() -> None:
+def test_the_archive_runs():
     packages_run("konductor-*.tar.gz", "/mnt")
 
 
-def the_bundle_runs_with_its_own_loader() -> None:
+def test_the_bundle_runs_with_its_own_loader():
     """Without its launcher, because qemu does not follow an exec."""
     with tempfile.TemporaryDirectory() as folder:
         output_of("tar", "-C", folder, "-xf", next(PACKAGES.glob("kondctl-bundle-*")))
@@ -148,12 +149,12 @@ def the_bundle_runs_with_its_own_loader() -> None:
         assert said.split() == KINDS, said
 
 
-def the_wheel_has_programs_of_its_architecture() -> None:
+def test_the_wheel_has_programs_of_its_architecture():
     with unpacked("*.whl") as tree:
         assert programs_in(tree) == PROGRAMS_AND_PLUGINS - {"konductor"}, programs_in(tree)
 
 
-def images_say_their_architecture_and_run() -> None:
+def test_images_say_their_architecture_and_run():
     expected = {"konductor.io/konductor": {"kondctl", "konductor"}, "konductor.io/operator": {"konductor"}, "konductor.io/cli": {"kondctl"}}
     with tempfile.TemporaryDirectory() as folder:
         output_of("tar", "-C", folder, "-xf", IMAGES)
@@ -169,31 +170,3 @@ def images_say_their_architecture_and_run() -> None:
             check_gcc_runtime(tree)
             programs_run(tree, expected[name], "-L", "/mnt")  # qemu prefers the image's loader and libraries
 
-
-CHECKS = [
-    has_each_package_of_amd64,
-    packages_say_their_architecture,
-    files_are_hardened_and_need_no_newer_libraries_than_rhel_9_has,
-    debs_run,
-    rpms_run,
-    the_archive_runs,
-    the_bundle_runs_with_its_own_loader,
-    the_wheel_has_programs_of_its_architecture,
-    images_say_their_architecture_and_run,
-]
-
-
-def main() -> int:
-    argparse.ArgumentParser(description=__doc__).parse_args()
-    if os.geteuid() != 0:
-        sys.exit("tests/packages/arm64: entering the Debian of packaging/release/cross needs root")
-    if not any(OF_AMD64.glob("*.deb")):
-        sys.exit(f"tests/packages/arm64: there are no packages to compare with in {OF_AMD64}: run make package")
-    for made in (PACKAGES, IMAGES):
-        if not made.exists():
-            sys.exit(f"tests/packages/arm64: there is no {made}: run packaging/release/cross arm64")
-    return summed_up([passes(f"arm64.{check.__name__}", check) for check in CHECKS])
-
-
-if __name__ == "__main__":
-    sys.exit(main())

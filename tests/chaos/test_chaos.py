@@ -1,29 +1,22 @@
-#!/usr/bin/env python3
 """Chaos on a real etcd and kube-apiserver: three operators, clients that ask, hold, renew, crash, are asked back and release, workers that
 go from round to round together, participants that meet by a deadline, commands under the other primitives, and faults.
-
-run --seconds N [--seed S] [--clients N] [--faults REGEX] [--balanced] [--keep DIR]
-Everything is judged from logs that Konductor has no part in; see README.md. Ends with a summary, the violations, and one line with
-what passed.
+Everything is judged from logs that Konductor has no part in; see README.md.
 """
-import argparse
 import collections
 import json
 import pathlib
-import random
 import re
 import shutil
-import signal
 import sys
 import threading
 import time
 
+import pytest
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "run"))
 from rig import BUILD, ROOT, Rig  # noqa: E402 (it sets the path for the others)
 import commands  # noqa: E402
 import judge  # noqa: E402
-import junit  # noqa: E402
 import meetings  # noqa: E402
 import records  # noqa: E402
 import remembered  # noqa: E402
@@ -41,20 +34,8 @@ LONGEST_SETTLE = 120  # s: a takeover, a cold start's TTL, and the queue
 MOST_SHOWN = 5        # violations of each check
 WATCHED = (*KINDS.values(), kinds.ONCE)
 HOLDING = (*WATCHED, kinds.POOL, kinds.RW_LOCK)
-
-
-def parse_arguments():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--seconds", type=float, default=120)
-    parser.add_argument("--seed", default=None, help="of the faults and the clients; a new one if not given")
-    parser.add_argument("--clients", type=int, default=40)
-    parser.add_argument("--faults", default="", metavar="REGEX", help="only those whose name matches")
-    parser.add_argument("--balanced", action="store_true", help="two API servers behind a balancer, which restart in turns")
-    parser.add_argument("--keep", type=pathlib.Path, default=None, help="where logs are kept; after a violation: build/chaos/SEED")
-    parser.add_argument("--junitxml", type=pathlib.Path, metavar="FILE", help="gets a test for each check")
-    options = parser.parse_args()
-    options.seed = options.seed or str(random.SystemRandom().randrange(1_000_000))
-    return options
+CHECKS = ("sections", "views", "waiters", "settled", "operators", "test", "answers", "rounds", "verdicts", "history",
+          *dict.fromkeys(used.kind.word for used in commands.USED.values()))
 
 
 def is_open(claim):
@@ -79,7 +60,7 @@ class Run:
         self.api.create(rig.ns, "barriers", rounds.barrier("steps"))
         ways = [rig.world.kubeconfig, rough.folder / "kubeconfig"], [str(BUILD / "bin/kondctl"), "--plugin-dir", str(rig.world.plugins)]
         self.workers = rounds.Workers(rig.logs, options.seed, rig.ns, "steps", *ways)
-        self.meetings = meetings.Meetings(rig.api, rig.ns, rig.logs, options.seed, options.seconds, *ways)
+        self.meetings = meetings.Meetings(rig.api, rig.ns, rig.logs, options.seed, options.duration, *ways)
         self.commands = commands.Commands(rig.api, rig.ns, rig.logs, options.seed, *ways)
         self.injector = Injector(rig, self.crowd, records.Log(rig.logs / "faults.log"), PRIMITIVES)
         self.began = records.now()
@@ -88,13 +69,13 @@ class Run:
 
     def go(self):
         deck = {fault: count for fault, count in DECK.items() if re.search(self.options.faults, fault)}
-        plan = schedule(self.options.seed, self.options.seconds, deck)
+        plan = schedule(self.options.seed, self.options.duration, deck)
         self.crowd.start()
         self.workers.start()
         self.meetings.start()
         self.commands.start()
         ended = threading.Event()
-        timer = threading.Timer(self.options.seconds, ended.set)
+        timer = threading.Timer(self.options.duration, ended.set)
         timer.start()
         self.injector.follow(plan)
         ended.wait()
@@ -240,37 +221,31 @@ class Run:
         return folder
 
 
-def main():
-    options = parse_arguments()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    print(f"chaos: seed {options.seed}, {options.seconds:.0f} s, programs of {BUILD}", flush=True)
+@pytest.fixture(scope="module")
+def violations(pytestconfig):
+    """Those of one run, by the name of the check."""
+    options = pytestconfig.option
     with Rig(options.seed, balanced=options.balanced) as rig:
         run = Run(options, rig)
         try:
             run.go()
             found = run.violations()
-            summary = run.summary(found)
+            print(run.summary(found))
         finally:
             run.crowd.stop()
             run.workers.stop()
             run.meetings.stop()
             run.commands.stop()
-        violations = [text for texts in found.values() for text in texts]
-        print(summary)
-        if violations or options.keep:
+        if any(found.values()) or options.keep:
             print(f"logs: {run.keep(options.keep or ROOT / 'build/chaos' / options.seed)}")
-        if violations:
-            print(f"again (the same faults at the same times): packaging/toolchain tests/chaos/run --seed {options.seed} --seconds {options.seconds:.0f}"
-                  + (" --balanced" if options.balanced else ""))
-        for check, texts in found.items():
-            for number, text in enumerate(texts[:MOST_SHOWN], 1):
-                print(f"FAIL  chaos.{check} ({number} of {len(texts)}): {' '.join(text.split())}")
-        if options.junitxml:
-            junit.write(options.junitxml, "chaos", {check: "; ".join(texts[:MOST_SHOWN]) for check, texts in found.items()})
-        failed = sum(1 for texts in found.values() if texts)
-        print(f"{len(found) - failed} passed, {failed} failed", flush=True)
-    return 1 if violations else 0
+    assert found.keys() == set(CHECKS)
+    return found
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.flaky(reruns=0)  # under faults, a timeout is a finding
+@pytest.mark.parametrize("check", CHECKS)
+def test_no_violation(violations, check, pytestconfig):
+    options = pytestconfig.option
+    if texts := violations[check]:
+        again = f"KONDUCTOR_BUILD={BUILD} tests/run/pytest tests/chaos --seed {options.seed} --duration {options.duration}{' --balanced' * options.balanced}"
+        pytest.fail("\n".join([*texts[:MOST_SHOWN], f"{len(texts)} in all. For the same faults at the same times: {again}"]), pytrace=False)

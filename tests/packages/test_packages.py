@@ -1,19 +1,13 @@
-#!/usr/bin/env python3
 """Installs build/packages in clean roots of Debian 12 and 13, uses what is in them, and removes them again. Needs root, and `make package`.
 The RPMs too are installed in a root of Debian, by an rpm that does not ask for other RPMs.
-
-run [--suite NAME]   ends with one line `N passed, N failed`.
 """
-import argparse
-import functools
 import hashlib
-import os
 import re
-import sys
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
+import pytest
 from alone import (
     each_plugin_builds_alone,
     pool_is_upgraded_and_rolled_back_while_a_claim_is_held,
@@ -21,7 +15,6 @@ from alone import (
 from api_server import api_server
 from crash import the_manuals_command_names_the_functions_of_a_crash
 from hardening import check_hardening
-from results import passes, summed_up
 from root import KINDS, Root, output_of
 from service import the_service_grants_until_it_is_removed
 from third_party import (
@@ -29,6 +22,8 @@ from third_party import (
     a_plugin_that_fetches_the_api_by_git_is_served,
 )
 
+pytestmark = [pytest.mark.root, pytest.mark.timeout(0)]
+SUITES = ("bookworm", "trixie")
 PROJECT = Path(__file__).resolve().parents[2]
 PACKAGES = PROJECT / "build/packages"
 LIBRARIES = {"libc6", "libgcc-s1", "libssl3", "libstdc++6"}
@@ -39,19 +34,24 @@ COMPLETE = '. "$0/share/bash-completion/completions/kondctl"; COMP_WORDS=("$0/bi
 VERIFY_SERVICE = 'mount -t overlay -o "lowerdir=$0/usr:/usr" overlay /usr && systemd-analyze verify --recursive-errors=no konductor.service 2>&1'
 
 
-def follow_debians_policy() -> None:
+@pytest.fixture(scope="module", autouse=True)
+def packages_exist():
+    assert any(PACKAGES.glob("*.deb")), f"there are no packages in {PACKAGES}: run make package"
+
+
+def test_follow_debians_policy():
     said = output_of("lintian", "--allow-root", "--display-info", "--fail-on=error,warning", *PACKAGES.glob("*.deb"))
     assert "hardening-" not in said, said
 
 
-def need_no_other_libraries() -> None:
+def test_need_no_other_libraries():
     for package in PACKAGES.glob("*.deb"):
         names = set(re.findall(r"(?:^|, )([^ ,]+)", output_of("dpkg-deb", "--field", package, "Depends").strip()))
         libraries = {name for name in names if not name.startswith(("konductor-", "kondctl"))}
         assert libraries <= LIBRARIES, f"{package.name} needs {libraries - LIBRARIES}"
 
 
-def provide_the_abi_by_both_of_its_names() -> None:
+def test_provide_the_abi_by_both_of_its_names():
     for program in ("kondctl", "konductor-operator"):
         of_deb = output_of("dpkg-deb", "--field", next(PACKAGES.glob(f"{program}_*.deb")), "Provides")
         of_rpm = output_of("rpm", "--query", "--package", "--provides", next(PACKAGES.glob(f"{program}-[0-9]*.rpm")))
@@ -59,12 +59,12 @@ def provide_the_abi_by_both_of_its_names() -> None:
             assert set(re.findall(r"konductor-abi-(\d+) \(?= \d+", said)) == {"1"}, said
 
 
-def follow_the_rules_for_rpms() -> None:
+def test_follow_the_rules_for_rpms():
     said = output_of("rpmlint", "--config", PROJECT / "tests/packages/rpmlint.toml", *PACKAGES.glob("*.rpm"))
     assert " 0 errors, 0 warnings" in said, said
 
 
-def need_no_other_libraries_as_rpms() -> None:
+def test_need_no_other_libraries_as_rpms():
     for package in PACKAGES.glob("*.rpm"):
         needs = output_of("rpm", "--query", "--package", "--requires", package).splitlines()
         scripts = ["/bin/sh"] if "operator" in package.name else []
@@ -72,11 +72,11 @@ def need_no_other_libraries_as_rpms() -> None:
         assert not others, f"{package.name} needs {others}"
 
 
-def are_hardened_and_need_no_newer_libraries_than_rhel_9_has() -> None:
+def test_are_hardened_and_need_no_newer_libraries_than_rhel_9_has():
     check_hardening(PACKAGES)
 
 
-def have_a_service_that_systemd_understands() -> None:
+def test_have_a_service_that_systemd_understands():
     with tempfile.TemporaryDirectory() as folder:
         output_of("dpkg-deb", "--extract", next(PACKAGES.glob("konductor-operator_*.deb")), folder)
         said = output_of("unshare", "--mount", "sh", "-c", VERIFY_SERVICE, folder)
@@ -87,7 +87,7 @@ def digests() -> dict[str, str]:
     return {file.name: hashlib.sha256(file.read_bytes()).hexdigest() for file in PACKAGES.iterdir()}
 
 
-def have_the_same_bytes_when_one_plugin_is_packed_alone() -> None:
+def test_have_the_same_bytes_when_one_plugin_is_packed_alone():
     before = digests()
     for file in PACKAGES.glob("konductor-plugin-pool*"):
         file.unlink()
@@ -95,7 +95,7 @@ def have_the_same_bytes_when_one_plugin_is_packed_alone() -> None:
     assert digests() == before, digests().items() ^ before.items()
 
 
-def have_the_same_bytes_when_they_are_packed_again() -> None:
+def test_have_the_same_bytes_when_they_are_packed_again():
     before = digests()
     # By a user with another umask, on another filesystem.
     output_of("env", "TMPDIR=/dev/shm", "bash", "-c", f"umask 077 && '{PROJECT}/packaging/release/package'")
@@ -229,17 +229,6 @@ def removed_rpms_leave_nothing(root: Root) -> None:
     assert changed <= {"usr/lib/cmake", "usr/share/licenses"}, changed  # directories that belong to an RPM distribution
 
 
-OF_THE_FILES = [
-    follow_debians_policy,
-    follow_the_rules_for_rpms,
-    need_no_other_libraries,
-    need_no_other_libraries_as_rpms,
-    provide_the_abi_by_both_of_its_names,
-    are_hardened_and_need_no_newer_libraries_than_rhel_9_has,
-    have_a_service_that_systemd_understands,
-    have_the_same_bytes_when_one_plugin_is_packed_alone,
-    have_the_same_bytes_when_they_are_packed_again,
-]
 # Each begins with what the one before it left.
 STORY: list[Callable[[Root], None]] = [
     a_package_of_another_machine_or_abi_is_refused,
@@ -266,26 +255,31 @@ STORY_OF_RPMS: list[Callable[[Root], None]] = [
 ]
 
 
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--suite", action="append", help="bookworm or trixie (default: both)")
-    suites = parser.parse_args().suite or ["bookworm", "trixie"]
-    if os.geteuid() != 0:
-        sys.exit("tests/packages/run: installing packages needs root")
-    if not any(PACKAGES.glob("*.deb")):
-        sys.exit(f"tests/packages/run: there are no packages in {PACKAGES}: run make package")
-    results = [passes(f"packages.{check.__name__}", check) for check in OF_THE_FILES]
-    for suite in suites:
-        root = Root(suite, PACKAGES)
-        results += [passes(f"{suite}.{check.__name__}", functools.partial(check, root)) for check in STORY]
-        service = the_service_grants_until_it_is_removed
-        results.append(passes(f"{suite}.{service.__name__}", functools.partial(service, suite, PACKAGES)))
-    root = Root(suites[0], PACKAGES)
-    results += [passes(f"rpm.{check.__name__}", functools.partial(check, root)) for check in STORY_OF_RPMS]
-    for check in (pool_is_upgraded_and_rolled_back_while_a_claim_is_held, each_plugin_builds_alone):
-        results.append(passes(f"alone.{check.__name__}", functools.partial(check, Root(suites[0], PACKAGES))))
-    return summed_up(results)
+@pytest.fixture(scope="module", params=SUITES)
+def root_of_debs(request):
+    return Root(request.param, PACKAGES)
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.fixture(scope="module")
+def root_of_rpms():
+    return Root(SUITES[0], PACKAGES)
+
+
+@pytest.mark.parametrize("step", STORY)
+def test_debs(root_of_debs, step):
+    step(root_of_debs)
+
+
+@pytest.mark.parametrize("suite", SUITES)
+def test_the_service_grants_until_it_is_removed(suite):
+    the_service_grants_until_it_is_removed(suite, PACKAGES)
+
+
+@pytest.mark.parametrize("step", STORY_OF_RPMS)
+def test_rpms(root_of_rpms, step):
+    step(root_of_rpms)
+
+
+@pytest.mark.parametrize("check", [pool_is_upgraded_and_rolled_back_while_a_claim_is_held, each_plugin_builds_alone])
+def test_alone(check):
+    check(Root(SUITES[0], PACKAGES))

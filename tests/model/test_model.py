@@ -1,27 +1,13 @@
-#!/usr/bin/env python3
-"""Checks the model of the grant protocol: the intact one has no error in any state, and each rule left out has one.
-
-check [--deep] [--only REGEX] [--jobs N] [--trail] [--junitxml FILE]   ends with one line `N passed, N failed`.
-
---deep adds the larger configurations. --trail shows, for each rule left out, the shortest way to its error.
-"""
-import argparse
-import concurrent.futures
+"""The model of the grant protocol: the intact one has no error in any state, and each rule left out has one. See README.md."""
 import dataclasses
-import os
 import pathlib
 import re
-import shutil
-import signal
 import subprocess
-import sys
 import tempfile
-import time
+
+import pytest
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "run"))
-import junit
-
 GRANT_PROTOCOL = HERE / "grant_protocol.pml"
 CONFIRMATION = HERE / "confirmation.pml"
 MEMORY_MB = 1900  # of one search; two at a time stay below 4 GB
@@ -128,11 +114,11 @@ LARGER = [
 
 
 def build(run, folder):
-    subprocess.run(["spin", "-a", *run.flags, str(run.model)], cwd=folder, check=True, capture_output=True, text=True)
+    subprocess.run(["spin", "-a", *run.flags, str(run.model)], cwd=folder, check=True)
     # Breadth first, what is found is the shortest way to it. These searches are shorter than an optimized build.
     search = ["-DBFS"] if run.breadth_first else []
     flags = ["-O1" if run.breadth_first else "-O2", "-w", "-DSAFETY", "-DNOREDUCE", f"-DMEMLIM={MEMORY_MB}", *search]
-    subprocess.run(["gcc", *flags, "-o", "pan", "pan.c"], cwd=folder, check=True, capture_output=True, text=True)
+    subprocess.run(["gcc", *flags, "-o", "pan", "pan.c"], cwd=folder, check=True)
 
 
 def trail_of(run, folder):
@@ -150,73 +136,20 @@ def number(pattern, text):
     return int(float(found.group(1))) if found else 0
 
 
-def search(run, options):
-    folder = pathlib.Path(tempfile.mkdtemp(prefix="konductor-model-"))
-    try:
+@pytest.mark.timeout(0)  # it may run on idle time
+@pytest.mark.parametrize("run", [pytest.param(run, id=run.name, marks=[pytest.mark.long] if run.deep else [])
+                                 for run in INTACT + LEFT_OUT + NOT_NOTICED + LARGER])
+def test_search(run, pytestconfig):
+    with tempfile.TemporaryDirectory(prefix="konductor-model-") as folder:
         build(run, folder)
-        began = time.monotonic()
-        done = subprocess.run(["./pan", "-m2000000", "-w22"], cwd=folder, capture_output=True, text=True)
-        took = time.monotonic() - began
-        text = done.stdout + done.stderr
-        errors = number(r"errors: (\d+)", text)
-        complete = errors == 0 and "errors: 0" in text and "not completed" not in text and "max search depth too small" not in text
-        steps, failed = trail_of(run, folder) if errors else ([], [])
-        return judge(run, options, text, took, complete, steps, failed)
-    except subprocess.CalledProcessError as error:
-        return False, f"FAIL  {run.name}: {' '.join(error.cmd[:1])} failed\n{error.stdout}{error.stderr}"
-    finally:
-        shutil.rmtree(folder, ignore_errors=True)
-
-
-def judge(run, options, text, took, complete, steps, failed):
+        text = subprocess.run(["./pan", "-m2000000", "-w22"], cwd=folder, check=False, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True).stdout
+        steps, failed = trail_of(run, folder) if number(r"errors: (\d+)", text) else ([], [])
     states, depth = number(r"([\d.e+]+) states, stored", text), number(r"depth reached (\d+)", text)
+    print(f"      {' '.join(run.flags)}: {states} states, depth {depth}", *filter(None, (run.unnoticed, run.bounded)), sep="; ")
+    if failed and (pytestconfig.option.only or not run.expects_error):
+        print(*(f"      {line}" for line in [*steps, f"violated: {failed[0]}"]), sep="\n")
     if run.expects_error:
-        good = bool(failed)
-        verdict = f"found in {len([step for step in steps if STEP.match(step)])} steps" if good else "NOT FOUND"
+        assert failed, f"no error was found\n{text[-1500:]}"
     else:
-        good = complete
-        verdict = "complete" if good else "ERROR" if failed else "NOT COMPLETE"
-        if good and run.without:
-            verdict += ", as expected: " + run.unnoticed
-        if good and run.bounded:
-            verdict += ", bounded: " + run.bounded
-    left_out = f" without {run.without.replace(' ', ', ')}" if run.without else ""
-    line = f"{'ok  ' if good else 'FAIL'}  {run.name} ({run.options}{left_out}): {states} states, depth {depth}, {took:.1f} s: {verdict}"
-    if (failed and not run.expects_error) or (options.trail and failed):
-        line += "".join(f"\n      {step}" for step in steps) + f"\n      violated: {failed[0]}"
-    elif not good:
-        line += "\n" + text[-1500:]
-    return good, line
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--deep", action="store_true")
-    parser.add_argument("--only", default="")
-    parser.add_argument("--jobs", type=int, default=min(os.cpu_count() or 2, 2))
-    parser.add_argument("--trail", action="store_true")
-    parser.add_argument("--junitxml", type=pathlib.Path, metavar="FILE")
-    options = parser.parse_args()
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # with all folders removed
-    runs = [run for run in INTACT + LEFT_OUT + NOT_NOTICED + LARGER if (options.deep or not run.deep) and re.search(options.only, run.name)]
-    if not runs:
-        print(f"no run of the model matches {options.only!r}", file=sys.stderr)
-        return 5
-    missing = [program for program in ("spin", "gcc") if not shutil.which(program)]
-    if missing:
-        print(f"{', '.join(missing)} is missing: run packaging/setup --faults")
-        return 1
-    failures = {}
-    with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-        for run, (good, line) in zip(runs, pool.map(lambda run: search(run, options), runs)):
-            failures[run.name] = "" if good else line.partition("\n")[0].removeprefix(f"FAIL  {run.name}")
-            print(line, flush=True)
-    if options.junitxml:
-        junit.write(options.junitxml, "model", failures)
-    failed = sum(map(bool, failures.values()))
-    print(f"{len(runs) - failed} passed, {failed} failed")
-    return 1 if failed else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+        assert not failed, f"violated: {failed[0]}"
+        assert "errors: 0" in text and "not completed" not in text and "max search depth too small" not in text, f"the search is not complete\n{text[-1500:]}"

@@ -1,13 +1,9 @@
-#!/usr/bin/env python3
 """The judge finds each violation that is planted here, and nothing where there is none."""
 import dataclasses
-import pathlib
-import sys
-import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-import judge  # noqa: E402
-from judge import FOREVER, Limit, Section, Waiter  # noqa: E402
+from chaos import judge
+from chaos.judge import FOREVER, Limit, Section, Waiter
+from harness.cases import each
 
 
 def section(who, token, start, end, units=1, asked=None, claim=None):
@@ -94,47 +90,44 @@ ASKED_BACK = [
 ]
 
 
-class Judge(unittest.TestCase):
-    def test_finds_what_is_planted(self):
-        for name, sections, limits, freed, wanted in SECTIONS:
-            with self.subTest(name):
-                found = judge.judge(sections, limits, freed)
-                self.assertEqual([text.split()[0].rstrip(":") for text in found], wanted, found)
-
-    def test_reads_sections_out_of_the_log(self):
-        for name, records, kills, wanted in LOGS:
-            with self.subTest(name):
-                self.assertEqual([(one.start, one.end) for one in judge.sections_of(records, kills)], wanted)
-
-    def test_puts_a_claim_that_is_adopted_down_to_its_first_question(self):
-        first = record("start", 10, deadline=20, units=1, asked=5)
-        again = record("start", 30, deadline=40, units=1, asked=25, adopted=True)
-        self.assertEqual([one.asked for one in judge.sections_of([first, record("end", 20), again], {})], [5, 5])
-        self.assertEqual([one.asked for one in judge.sections_of([again], {})], [0])
-
-    def test_finds_what_is_shown_beyond_the_limit(self):
-        for name, states, wanted in SHOWN:
-            with self.subTest(name):
-                self.assertEqual(len(judge.shown_overlaps([Shown(*state) for state in states], 2)), wanted)
-
-    def test_finds_who_was_asked_back_and_went_on(self):
-        for name, phases, wanted in ASKED_BACK:
-            with self.subTest(name):
-                events = [Shown("a", phase in ("Granted", "Revoking"), phase=phase, gone=phase == "gone") for phase in phases]
-                asked, found = judge.asked_back(events)
-                self.assertEqual((asked, len(found)), wanted, found)
-
-    def test_finds_who_was_given_the_place_of_one_that_did_not_hear(self):
-        """Asked back at 20, cut off, and working until its deadline at 50."""
-        deaf = dataclasses.replace(section("deaf", 1, 10, 50), deadline=50)
-        self.assertEqual(judge.judge([deaf, section("next", 2, 51, 60)], ONE, {"uid-deaf": 50}), [])
-        early = judge.judge([deaf, section("next", 2, 30, 60)], ONE, {"uid-deaf": 29})
-        self.assertEqual([text.split()[0] for text in early], ["overlap:", "believed"])
-
-    def test_finds_who_is_never_served(self):
-        waiters = [Waiter("a", 10, 20), Waiter("b", 10, FOREVER), Waiter("c", 10, FOREVER)]
-        self.assertEqual(judge.never_served(waiters, {"c": 30}), ["never served: b asked at 0.000 s"])
+@each("name, sections, limits, freed, wanted", SECTIONS)
+def test_finds_what_is_planted(name, sections, limits, freed, wanted):
+    found = judge.judge(sections, limits, freed)
+    assert [text.split()[0].rstrip(":") for text in found] == wanted, found
 
 
-if __name__ == "__main__":
-    unittest.main()
+@each("name, records, kills, wanted", LOGS)
+def test_reads_sections_out_of_the_log(name, records, kills, wanted):
+    assert [(one.start, one.end) for one in judge.sections_of(records, kills)] == wanted
+
+
+def test_puts_a_claim_that_is_adopted_down_to_its_first_question():
+    first = record("start", 10, deadline=20, units=1, asked=5)
+    again = record("start", 30, deadline=40, units=1, asked=25, adopted=True)
+    assert [one.asked for one in judge.sections_of([first, record("end", 20), again], {})] == [5, 5]
+    assert [one.asked for one in judge.sections_of([again], {})] == [0]
+
+
+@each("name, states, wanted", SHOWN)
+def test_finds_what_is_shown_beyond_the_limit(name, states, wanted):
+    assert len(judge.shown_overlaps([Shown(*state) for state in states], 2)) == wanted
+
+
+@each("name, phases, wanted", ASKED_BACK)
+def test_finds_who_was_asked_back_and_went_on(name, phases, wanted):
+    events = [Shown("a", phase in ("Granted", "Revoking"), phase=phase, gone=phase == "gone") for phase in phases]
+    asked, found = judge.asked_back(events)
+    assert (asked, len(found)) == wanted, found
+
+
+def test_finds_who_was_given_the_place_of_one_that_did_not_hear():
+    """Asked back at 20, cut off, and working until its deadline at 50."""
+    deaf = dataclasses.replace(section("deaf", 1, 10, 50), deadline=50)
+    assert judge.judge([deaf, section("next", 2, 51, 60)], ONE, {"uid-deaf": 50}) == []
+    early = judge.judge([deaf, section("next", 2, 30, 60)], ONE, {"uid-deaf": 29})
+    assert [text.split()[0] for text in early] == ["overlap:", "believed"]
+
+
+def test_finds_who_is_never_served():
+    waiters = [Waiter("a", 10, 20), Waiter("b", 10, FOREVER), Waiter("c", 10, FOREVER)]
+    assert judge.never_served(waiters, {"c": 30}) == ["never served: b asked at 0.000 s"]

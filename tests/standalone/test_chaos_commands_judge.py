@@ -1,11 +1,6 @@
-#!/usr/bin/env python3
 """The judge of commands finds each violation that is planted here, and nothing where there is none."""
-import pathlib
-import sys
-import unittest
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-import commands_judge as judge
+from chaos import commands_judge as judge
+from harness.cases import each
 
 
 def asks(who, **facts):
@@ -77,14 +72,8 @@ CASES = [
 ]
 
 
-class Judge(unittest.TestCase):
-    def test_finds_what_is_planted(self):
-        for name, judged, records, beginnings in CASES:
-            with self.subTest(name):
-                found = judged(records)
-                self.assertEqual(len(found), len(beginnings), found)
-                self.assertTrue(all(map(str.startswith, found, beginnings)), found)
-
-
-if __name__ == "__main__":
-    unittest.main()
+@each("name, judged, records, beginnings", CASES)
+def test_finds_what_is_planted(name, judged, records, beginnings):
+    found = judged(records)
+    assert len(found) == len(beginnings), found
+    assert all(map(str.startswith, found, beginnings)), found

@@ -1,11 +1,6 @@
-#!/usr/bin/env python3
 """The judge of barriers finds each violation that is planted here, and nothing where there is none."""
-import pathlib
-import sys
-import unittest
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
-import rounds_judge  # noqa: E402
+from chaos import rounds_judge
+from harness.cases import each
 
 WORKERS = ["a", "b"]
 
@@ -52,31 +47,28 @@ VERDICTS = [
 ]
 
 
-class RoundsJudge(unittest.TestCase):
-    def test_finds_who_passes_early(self):
-        for name, records, wanted in PASSAGES:
-            with self.subTest(name):
-                self.assertEqual(rounds_judge.early_passages(records, WORKERS), wanted)
-
-    def test_finds_wrong_verdicts(self):
-        for name, records, wanted in VERDICTS:
-            with self.subTest(name):
-                found = rounds_judge.wrong_verdicts(records, 4, 3, 4 * rounds_judge.SECOND)
-                self.assertEqual(len(found), bool(wanted), found)
-                self.assertIn(wanted, "".join(found))
-
-    def test_finds_who_is_refused(self):
-        records = [line("arrives", 1, "a"), line("refused", 2, "a", why="exit 5: failed")]
-        self.assertEqual(rounds_judge.refusals(records), ["round 1 refused to a: exit 5: failed"])
-
-    def test_counts_rounds_that_all_have_passed(self):
-        records = [line("arrives", 1, "a"), line("arrives", 5, "b"), line("passed", 6, "a"), line("passed", 9, "b"), line("arrives", 10, "a", 2)]
-        self.assertEqual(rounds_judge.rounds_of(records, WORKERS), (1, 4))
-
-    def test_leaves_out_of_the_longest_what_was_asked_for_again(self):
-        records = [line("arrives", 1, "a"), line("arrives", 2, "b"), line("arrives", 8, "b"), line("passed", 3, "a"), line("passed", 9, "b")]
-        self.assertEqual(rounds_judge.rounds_of(records, WORKERS), (1, 0))
+@each("name, records, wanted", PASSAGES)
+def test_finds_who_passes_early(name, records, wanted):
+    assert rounds_judge.early_passages(records, WORKERS) == wanted
 
 
-if __name__ == "__main__":
-    unittest.main()
+@each("name, records, wanted", VERDICTS)
+def test_finds_wrong_verdicts(name, records, wanted):
+    found = rounds_judge.wrong_verdicts(records, 4, 3, 4 * rounds_judge.SECOND)
+    assert len(found) == bool(wanted), found
+    assert wanted in "".join(found)
+
+
+def test_finds_who_is_refused():
+    records = [line("arrives", 1, "a"), line("refused", 2, "a", why="exit 5: failed")]
+    assert rounds_judge.refusals(records) == ["round 1 refused to a: exit 5: failed"]
+
+
+def test_counts_rounds_that_all_have_passed():
+    records = [line("arrives", 1, "a"), line("arrives", 5, "b"), line("passed", 6, "a"), line("passed", 9, "b"), line("arrives", 10, "a", 2)]
+    assert rounds_judge.rounds_of(records, WORKERS) == (1, 4)
+
+
+def test_leaves_out_of_the_longest_what_was_asked_for_again():
+    records = [line("arrives", 1, "a"), line("arrives", 2, "b"), line("arrives", 8, "b"), line("passed", 3, "a"), line("passed", 9, "b")]
+    assert rounds_judge.rounds_of(records, WORKERS) == (1, 0)
