@@ -208,6 +208,10 @@ void read_command(const konductor_command* given, std::size_t i, KindDeclaration
     kind.commands.push_back(command_of(from, i, reader));
   } else if (kind.min_host_minor == 0) {
     kind.dropped_verbs.push_back(reader.text(from.verb, item_member("commands", i, "verb")));
+  } else if (first_minor) {
+    reader.fail(
+        fmt::format("{}: action {} needs plugin ABI 1.{}, but the plugin declares 1.{}: raise its min_host_minor",
+                    item_member("commands", i, "action"), from.action, *first_minor, kind.min_host_minor));
   } else {
     reader.fail(fmt::format("{}: this host has no action {}", item_member("commands", i, "action"), from.action));
   }

@@ -31,6 +31,11 @@ enum class Action {
   reset
 };
 
+/// Returns whether the flags of a command with this action are fields of the primitive's spec, and not of a claim's.
+[[nodiscard]] constexpr bool sets_primitive_spec(Action action) {
+  return action == Action::create || action == Action::set || action == Action::evaluate || action == Action::reset;
+}
+
 /// A flag of a command. Its value goes into the object's field `path`, such as "spec.size".
 struct FlagDeclaration {
   std::string name;

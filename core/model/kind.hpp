@@ -132,7 +132,7 @@ struct KindDeclaration {
   std::vector<RuleDeclaration> rules;
   std::vector<ColumnDeclaration> columns;
   std::vector<CommandDeclaration> commands;
-  std::vector<std::string> dropped_verbs;  // verbs of commands whose Action this release lacks
+  std::vector<std::string> dropped_verbs;  // if `min_host_minor` is 0: the verbs whose Action ABI 1.0 lacks
   std::vector<ObservedType> observes;
   ScalePaths scale;
   std::string participant_field;  // in a claim's spec: whom it counts for; empty: each claim counts by itself

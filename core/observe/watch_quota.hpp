@@ -3,6 +3,7 @@
 #include "core/model/reasons.hpp"
 #include "core/observe/watch_target.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 #include <map>
@@ -33,7 +34,8 @@ class WatchQuota {
   [[nodiscard]] const std::set<WatchTarget>& running() const { return running_; }
   /// Returns why this tenant's watches cannot start. Waiting for other lists to finish is no shortage.
   [[nodiscard]] Shortage shortage_of(const std::string& tenant) const;
-  [[nodiscard]] std::size_t share() const { return max_watches_ / 50; }  // 2%: a tenant's limit at `beyond_share`
+  /// Returns a tenant's limit at `beyond_share`: 2% of the watches, but at least one.
+  [[nodiscard]] std::size_t share() const { return std::max<std::size_t>(max_watches_ / 50, 1); }
 
  private:
   struct Tenant {

@@ -143,6 +143,7 @@ kube::Request dry_run_of_start(Workload workload, const Requirements& requiremen
     if (requirement.kind->mode == core::Mode::observed) continue;
     ManagedClaim& managed = claims.emplace_back();
     managed.kind = requirement.kind;
+    managed.imposed = requirement.imposed;
     managed.claim.metadata.uid = "00000000-0000-0000-0000-000000000000";
     managed.claim.status.token = std::numeric_limits<std::int64_t>::max();
     if (requirement.kind->mode == core::Mode::granted) managed.claim.status.phase = core::Phase::granted;

@@ -381,12 +381,11 @@ void CommandTree::Impl::add_values(CommandDescription& description, const Leaf& 
   if (OptionDescription* lifetime = description.option("--lifetime")) lifetime->values = {"pod", "ttl"};
   if (OptionDescription* dry_run = description.option("--dry-run")) dry_run->values = {"client", "server", "none"};
   if (leaf.command == nullptr) return;
-  const bool of_primitive =
-      leaf.action == Action::create || leaf.action == Action::set || leaf.action == Action::evaluate;
+  const std::string& schema =
+      core::sets_primitive_spec(leaf.action) ? leaf.kind->spec_schema : leaf.kind->claim_spec_schema;
   for (const core::FlagDeclaration& flag : leaf.command->flags) {
     OptionDescription* option = description.option("--" + flag.name);
-    if (option != nullptr)
-      option->values = values_of(flag, of_primitive ? leaf.kind->spec_schema : leaf.kind->claim_spec_schema);
+    if (option != nullptr) option->values = values_of(flag, schema);
   }
 }
 

@@ -79,8 +79,7 @@ Result<void> take_retry_after(const RawCommandLine& raw, const core::FlagDeclara
 Result<void> take_spec_fields(const RawCommandLine& raw, ActionOptions& options) {
   if (options.command == nullptr) return {};
   options.fields = options.command->fixed;
-  const bool sets_claim_spec =
-      !writes_primitive(options.action) && options.action != Action::evaluate && options.action != Action::reset;
+  const bool sets_claim_spec = !core::sets_primitive_spec(options.action);
   const std::string& schema = sets_claim_spec ? options.kind->claim_spec_schema : options.kind->spec_schema;
   const core::FlagDeclaration* retry_after = retry_after_flag(*options.kind, *options.command);
   if (const auto ok = take_retry_after(raw, retry_after, options); !ok) return ok;

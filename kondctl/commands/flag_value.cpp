@@ -46,7 +46,8 @@ std::optional<std::string> find_range_problem(std::int64_t value, IntegerRange r
 
 Result<std::int64_t> parse_integer_flag(std::string_view flag, std::string_view text, IntegerRange range) {
   std::string_view digits = text;
-  if (digits.size() > 1 && digits.front() == '+') digits.remove_prefix(1);
+  // std::from_chars() accepts a minus sign, but no plus sign.
+  if (digits.starts_with('+') && !digits.starts_with("+-")) digits.remove_prefix(1);
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
   const bool is_complete = end == digits.data() + digits.size() && !digits.empty();

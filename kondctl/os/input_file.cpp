@@ -25,7 +25,7 @@ Result<void> read_in_pieces(const std::string& path, const std::function<bool(st
     }
     if (errno == EINTR) continue;
     pollfd more{file, POLLIN, 0};  // standard input may be non-blocking: after EAGAIN, wait for data
-    if (errno != EAGAIN || ::poll(&more, 1, -1) < 0) error_number = errno;
+    if (errno != EAGAIN || TEMP_FAILURE_RETRY(::poll(&more, 1, -1)) < 0) error_number = errno;
   }
   if (file > STDIN_FILENO) ::close(file);
   if (error_number == 0) return {};

@@ -80,8 +80,7 @@ std::vector<std::string> check_declarations(const core::KindDeclaration& kind) {
     note("the name " + kind.names.singular, "is a command of kondctl, so nobody can type the kind's commands");
   for (const core::CommandDeclaration& command : kind.commands) {
     const Action action = command.action;
-    const bool edits_spec =
-        action == Action::create || action == Action::set || action == Action::evaluate || action == Action::reset;
+    const bool edits_spec = core::sets_primitive_spec(action);
     const bool sets_nothing = action == Action::show || action == Action::list || action == Action::delete_;
     const Resource& resource = edits_spec || kind.mode == core::Mode::observed ? primitive : claim;
     constexpr const char* no_effect = "has no effect: this action sets no field";

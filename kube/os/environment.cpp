@@ -14,7 +14,7 @@ namespace konductor::kube {
 
 namespace {
 
-constexpr std::size_t max_file = std::size_t{1} << 20U;
+constexpr std::size_t max_file = std::size_t{4} << 20U;  // the limit of a kubeconfig, which is the largest of the files
 
 bool means_no_such_file(int code) {
   return code == ENOENT || code == ENOTDIR;
@@ -61,7 +61,7 @@ Result<std::string> read_file(const std::string& path) {
     if (bytes == 0) return text;
     text.append(buffer.data(), static_cast<std::size_t>(bytes));
     if (text.size() > max_file)
-      return std::unexpected(Error{Errc::bad_config, fmt::format("read {}: it is larger than 1 MiB", path)});
+      return std::unexpected(Error{Errc::bad_config, fmt::format("read {}: it is larger than 4 MiB", path)});
   }
 }
 

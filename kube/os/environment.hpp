@@ -18,7 +18,7 @@ struct TerminalAccess {
 /// Environment variables and files. Tests replace them.
 struct Environment {
   std::function<std::optional<std::string>(const std::string& name)> variable;
-  /// Errc::not_found if there is no such file; any other failure is Errc::bad_config. Reads at most 1 MiB.
+  /// Errc::not_found if there is no such file; any other failure is Errc::bad_config. Reads at most 4 MiB.
   std::function<Result<std::string>(const std::string& path)> read_file;
   TerminalAccess terminal_access;
 };

@@ -2,6 +2,7 @@
 #include "kube/values/text.hpp"
 
 #include <charconv>
+#include <cmath>
 #include <fmt/format.h>
 #include <initializer_list>
 #include <system_error>
@@ -192,8 +193,8 @@ class Parser {
     double value = 0;
     const char* const from = text_.data() + at_;
     const auto [end, error] = std::from_chars(from, text_.data() + text_.size(), value);
-    // from_chars() also accepts "inf" and "nan", so check the first character too.
-    const bool is_number = error == std::errc{} && (*from == '-' || (*from >= '0' && *from <= '9'));
+    // from_chars() also accepts ".5", "inf" and "-nan".
+    const bool is_number = error == std::errc{} && *from != '.' && std::isfinite(value);
     if (is_number) {
       at_ += static_cast<std::size_t>(end - from);
     } else {

@@ -110,8 +110,10 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   const auto object = kube::parse_response(response, "get " + sent.name);
   const bool gone = !object && object.error().code == Errc::not_found;
   const bool forbidden = !object && object.error().code == Errc::forbidden;
-  // A failed request keeps the last result. A Pod that is gone is no problem here: the watch of Pods ends its claim.
-  std::string problem = object || gone ? std::string{} : liveness.problem;
+  // A failed request keeps the last result, with two exceptions. If the Pod is gone, the watch of Pods ends its claim.
+  // If RBAC forbids reading nodes, the Pod's result is enough: a lost node usually leaves its deletion overdue.
+  const bool keeps_result = !object && !gone && !(forbidden && sent.is_node);
+  std::string problem = keeps_result ? liveness.problem : std::string{};
   if (object && sent.is_node) {
     if (core::is_unreachable(*object)) problem = "its node is unreachable";
   } else if (object && kube::text_at(*object, "metadata.uid") == known.claim.spec.pod_uid) {
@@ -122,7 +124,6 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   if (!object) use_.journal.log(Journal::Level::debug, object.error().detail);
   liveness.next_poll = liveness.node_is_next ? now.mono : now.mono + interval;
   entry.due.add(known, *liveness.next_poll);
-  // If RBAC forbids reading nodes, the Pod's result is enough: a lost node usually leaves its deletion overdue.
   const bool has_result = !liveness.node_is_next && (object || gone || forbidden);
   if (!has_result) return;
   const bool is_first = !liveness.known;

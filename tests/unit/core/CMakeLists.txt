@@ -53,6 +53,7 @@ konductor_test(NAME unit_host
     loader/plugin_registry_test.cpp
     loader/released_abi_test.cpp
     loader/sink_test.cpp
+    loader/trial_open_test.cpp
     loader/wire_test.cpp
     loader/yielded_name_test.cpp
     manifests/crd_test.cpp

@@ -68,6 +68,13 @@ TEST(Declarations, are_refused_with_an_action_that_is_lacking_where_the_plugin_n
   }
 }
 
+TEST(Declarations, name_the_minor_that_a_known_action_needs) {
+  Lamp lamp;
+  lamp.command.action = KONDUCTOR_RESET;
+  EXPECT_THAT(declare_kind(lamp.kind, "plugin lamps", still, 2).error().detail,
+              HasSubstr("commands[0].action: action 17 needs plugin ABI 1.3, but the plugin declares 1.2"));
+}
+
 Result<KindDeclaration> declared_with(const konductor_hints& hints) {
   Lamp lamp;
   const konductor_extension extension{str(KONDUCTOR_HINTS), &hints};

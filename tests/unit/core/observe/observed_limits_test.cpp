@@ -1,5 +1,6 @@
 // One namespace cannot use up the watches or the memory that all share.
 #include "core/observe/observed_view.hpp"
+#include "core/observe/watch_quota.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -112,6 +113,23 @@ TEST_F(ObservedLimits, a_small_need_is_answered_beside_those_that_are_too_large)
   answer_all();
   EXPECT_EQ(reason(noisy), "InputTooLarge");
   EXPECT_EQ(view.shown_to(noisy).back().json, R"({"status":"fine"})");
+}
+
+TEST(WatchQuota, gives_each_namespace_a_watch_even_if_there_are_few) {
+  WatchQuota quota(8);
+  const auto add = [&quota](const std::string& ns, int job) {
+    quota.add({.resource = {"batch", "v1", "jobs"},
+               .ns = ns,
+               .object_name = std::to_string(job),
+               .label_selector = {},
+               .tenant = ns});
+    quota.admit();
+  };
+  for (int job = 0; job < 8; ++job) add("noisy", job);
+  ASSERT_EQ(quota.shortage_of("noisy"), WatchQuota::Shortage::beyond_share);
+  add("quiet", 0);
+  EXPECT_EQ(quota.shortage_of("quiet"), WatchQuota::Shortage::none);
+  EXPECT_THAT(quota.running(), testing::SizeIs(7));
 }
 
 TEST_F(ObservedLimits, a_namespace_beyond_its_share_gets_no_new_watch_and_keeps_its_old_ones) {

@@ -1,6 +1,7 @@
 // Limits that rules impose on Pods.
 #include "jobs/claims/imposed_limits.hpp"
 
+#include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/imposed.hpp"
 #include "tests/unit/jobs/pod_bench.hpp"
 
@@ -139,6 +140,17 @@ TEST(ImposedLimit, is_asked_for_again_if_the_author_withdraws_until) {
   const json before = ruled(pod({gate}, {{"until", "Ready"}}), {"until=Ready, widget/w"});
   EXPECT_EQ(about(PodBench(ruled(pod({gate}), {"until=Ready, widget/w"}), {claim_of(before, "Pending")}).only()),
             deletion);
+}
+
+TEST(DryRunOfStart, marks_an_imposed_claim_as_the_real_start_does) {
+  const auto started_annotation_for = [](const std::string& terms) {
+    const json object = ruled(pod({}), {terms});
+    const auto request = jobs::dry_run_of_start(*jobs::parse_workload(object, jobs::pod_type()), needs(object), {});
+    return json::parse(request.body)["metadata"]["annotations"][jobs::started_annotation].get<std::string>();
+  };
+  const std::string uid = "00000000-0000-0000-0000-000000000000";
+  EXPECT_EQ(started_annotation_for("widget/w"), uid + ",imposed-" + uid);
+  EXPECT_EQ(started_annotation_for("until=Ready, widget/w"), uid);
 }
 
 TEST(PodLabel, that_is_malformed_is_quoted_in_the_warning) {

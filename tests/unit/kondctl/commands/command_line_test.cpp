@@ -346,6 +346,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"widget take q --ttl 9600h", "--ttl must be from 1s to 8760h"}, Wrong{"widget take q --ttl 90", "90s"},
         Wrong{"widget take q --timeout 90", "90s"}, Wrong{"widget take q --timeout 00", "--timeout"},
         Wrong{"widget take q --timeout -1s", "--timeout"},
+        Wrong{"widget take q --priority +-5", "--priority must be a whole number, not \"+-5\""},
         Wrong{"widget take q --priority x", "--priority must be a whole number"},
         Wrong{"widget take q --priority 1000001", "--priority must be from -1000000 to 1000000"},
         Wrong{"widget take Q_1", "the name \"Q_1\" is invalid"},

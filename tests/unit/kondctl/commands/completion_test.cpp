@@ -105,6 +105,15 @@ TEST(Completion, offers_flags_of_the_command_and_of_all_commands) {
   EXPECT_EQ(at({"widget", "take", "--si"}).candidates[0].help, "how much");
 }
 
+TEST(Completion, offers_the_values_of_a_reset_from_the_schema_of_the_primitive) {
+  std::vector all = completed_kinds();
+  all[0].commands.back().action = core::Action::reset;
+  const std::vector<std::string> line{"widget", "make", "q", "--of", "I"};
+  const Completion got = complete(CommandTree(all).describe(), line);
+  ASSERT_EQ(got.candidates.size(), 1U);
+  EXPECT_EQ(got.candidates[0].text, "Iron");
+}
+
 TEST(Completion, offers_values_where_there_are_few) {
   EXPECT_THAT(offered({"widget", "list", "-o", ""}), ElementsAre("json", "yaml", "name", "wide", "table"));
   EXPECT_THAT(offered({"widget", "list", "--output=y"}), ElementsAre("--output=yaml"));

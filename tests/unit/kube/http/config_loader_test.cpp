@@ -8,9 +8,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
 #include <map>
 #include <optional>
 #include <string>
+#include <unistd.h>
 
 namespace konductor::kube {
 namespace {
@@ -273,6 +276,23 @@ TEST(KubeconfigFields, do_not_print_content_that_is_given_in_place_of_a_path) {
     EXPECT_THAT(header.error().detail, testing::HasSubstr("looks like a token"));
     EXPECT_THAT(header.error().detail, testing::Not(testing::HasSubstr(token)));
   }
+}
+
+TEST_F(ConfigLoader, reads_a_kubeconfig_of_up_to_4_mebibytes) {
+  const std::string path = testing::TempDir() + "konductor-kubeconfig-" + std::to_string(::getpid());
+  Environment environment = surroundings();
+  environment.read_file = system_environment().read_file;
+  const auto host_with_size = [&](std::size_t size) {
+    std::string text = kubeconfig("https://large.example") + "#";
+    text.resize(size, '-');
+    std::ofstream(path) << text;
+    const auto access = load_config({.kubeconfig = path, .context = {}}, environment);
+    std::filesystem::remove(path);
+    return access ? access->server.host : access.error().detail;
+  };
+  constexpr std::size_t limit = std::size_t{4} << 20U;
+  EXPECT_EQ(host_with_size(limit), "large.example");
+  EXPECT_THAT(host_with_size(limit + 1), HasSubstr("larger than 4 MiB"));
 }
 
 }  // namespace

@@ -135,6 +135,9 @@ const Wrong wrong[] = {
     {"{.a[?(@.b='c')]}", 10, "a filter compares with"},
     {"{.a[?(@.b=~'c')]}", 10, "a filter compares with"},
     {"{.a[?(@.b==c)]}", 12, "text in quotation marks"},
+    {"{.a[?(@.b==inf)]}", 12, "a number, true, false"},
+    {"{.a[?(@.b==-inf)]}", 12, "a number, true, false"},
+    {"{.a[?(@.b==-nan)]}", 12, "a number, true, false"},
     {"{.a[?(@.b=='c' && @.d=='e')]}", 16, "one comparison"},
     {"{.a[?(@.b[?(@.c)])]}", 11, "a filter in a filter"},
 };

@@ -217,6 +217,14 @@ TEST(HolderUnreachable, needs_no_right_to_read_nodes_where_a_deletion_is_overdue
   EXPECT_THAT(condition["message"].get<std::string>(), HasSubstr("should have been gone since 1970-01-01T00:00:00Z"));
 }
 
+TEST(HolderUnreachable, clears_when_the_operator_may_no_longer_read_nodes) {
+  Story story;
+  ASSERT_EQ(story.look("Unknown")["status"], "True");
+  story.bench.answer(story.next(seconds{61}), pod_on_node());
+  story.bench.refuse(story.next(seconds{1}), 403, "Forbidden");
+  EXPECT_EQ(story.condition()["status"], "False");
+}
+
 TEST(HolderAskedBack, names_whom_the_next_one_waits_for) {
   Story story("Revoking");
   const auto condition = story.condition("HolderAskedBack");
