@@ -23,7 +23,7 @@ std::string apply_again(const std::string& command = core::apply_manifests) {
 }
 
 std::optional<core::PluginOrigins> plugins_in(const Evidence& evidence, const char* controller) {
-  return plugins_of_leader(Result<nlohmann::json>(lease_of_leader(evidence, controller)));
+  return plugins_of_leader(lease_of_leader(evidence, controller));
 }
 
 /// Turns a failure into a warning if the operator has another version, which may not need kondctl's manifests. `kind`

@@ -105,10 +105,10 @@ bool is_left_out(const core::Claim& claim) {
 
 /// Returns the message of a local verdict, but only if its reason is the one that the operator keeps up to date in the
 /// claim. If the reasons differ, kondctl may know less than the operator, or have another version of the plugin.
-std::string confirmed_message(const core::Claim& claim, const core::Verdict& verdict) {
-  if (verdict.kind != core::VerdictKind::wait || core::reason_of(&verdict) != claim.status.reason) return {};
-  if (!verdict.message.empty()) return verdict.message;
-  return core::is_only_queued(claim) ? core::default_wait_message : claim.status.reason;
+std::optional<PresentQueue::Message> confirmed_message(const core::Claim& claim, const core::Verdict& verdict) {
+  if (verdict.kind != core::VerdictKind::wait || core::reason_of(&verdict) != claim.status.reason) return std::nullopt;
+  if (!verdict.message.empty()) return PresentQueue::Message{verdict.message, /*is_own=*/true};
+  return PresentQueue::Message{core::is_only_queued(claim) ? core::default_wait_message : claim.status.reason};
 }
 
 }  // namespace
@@ -140,8 +140,7 @@ PresentQueue::PresentQueue(std::span<const core::Claim* const> claims, const cor
   for (const core::Verdict& verdict : plan.verdicts)
     if (const core::Claim* claim = decision->claims[verdict.claim])
       entries_.emplace(claim->metadata.key,
-                       Entry{entries_.size(), has_whole_input ? confirmed_message(*claim, verdict) : std::string{},
-                             !verdict.message.empty()});
+                       Entry{entries_.size(), has_whole_input ? confirmed_message(*claim, verdict) : std::nullopt});
   if (plan.look_again_at) valid_until_ = kube::WallTime{kube::Duration{*plan.look_again_at}};
 }
 
@@ -150,14 +149,9 @@ std::size_t PresentQueue::position_of(const core::Claim& claim) const {
   return found == entries_.end() ? std::numeric_limits<std::size_t>::max() : found->second.position;
 }
 
-std::string PresentQueue::message_of(const core::Claim& claim) const {
+std::optional<PresentQueue::Message> PresentQueue::message_of(const core::Claim& claim) const {
   const auto found = entries_.find(claim.metadata.key);
-  return found == entries_.end() ? std::string{} : found->second.message;
-}
-
-bool PresentQueue::has_own_message(const core::Claim& claim) const {
-  const auto found = entries_.find(claim.metadata.key);
-  return found != entries_.end() && found->second.has_own_message;
+  return found == entries_.end() ? std::nullopt : found->second.message;
 }
 
 void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& kind, const nlohmann::json& primitive,
@@ -167,7 +161,7 @@ void sort_by_plugin_order(GroupedClaims& claims, const core::KindDeclaration& ki
   if (!parsed) return;
   const PresentQueue queue(live_claims(claims), kind, *parsed, now);
   for (ListedClaim& shown : claims.waiting) {
-    shown.present_message = queue.message_of(shown.view.claim);
+    if (auto message = queue.message_of(shown.view.claim)) shown.present_message = std::move(message->text);
     if (auto& spec = shown.view.claim.spec; spec.by_default) spec.priority = core::default_priority(kind, *parsed);
   }
   std::ranges::stable_sort(claims.waiting, {},

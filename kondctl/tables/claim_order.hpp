@@ -28,23 +28,25 @@ using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKi
 /// A queue as the plugin sees it now, by one dry run. `claims` are the holders and the waiting claims.
 class PresentQueue {
  public:
+  struct Message {
+    std::string text;
+    bool is_own = false;  // the text is the plugin's, and not the host's default
+  };
+
   PresentQueue() = default;  // knows no claim
   PresentQueue(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind, core::Primitive primitive,
                kube::WallTime now);
   /// Returns a sort key. Claims without a verdict come last.
   [[nodiscard]] std::size_t position_of(const core::Claim& claim) const;
-  /// Returns the message that the operator would write on the claim now, or an empty string if kondctl cannot know it.
+  /// Returns the message that the operator would write on the claim now, or nothing if kondctl cannot know it.
   /// The result is only right if the queue was made from all claims of the primitive.
-  [[nodiscard]] std::string message_of(const core::Claim& claim) const;
-  /// Returns whether message_of() is the plugin's text, rather than the host's default.
-  [[nodiscard]] bool has_own_message(const core::Claim& claim) const;
+  [[nodiscard]] std::optional<Message> message_of(const core::Claim& claim) const;
   [[nodiscard]] kube::WallTime valid_until() const { return valid_until_; }  // time alone can change a message then
 
  private:
   struct Entry {
     std::size_t position = 0;
-    std::string message;
-    bool has_own_message = false;
+    std::optional<Message> message;
   };
   std::map<std::string, Entry> entries_;  // by the claim's "namespace/name"
   kube::WallTime valid_until_ = kube::WallTime::max();

@@ -128,11 +128,11 @@ std::string as_last_known(const std::string& text) {
 }
 
 std::string explain_waiting_claim(const ClaimSnapshot& view, const core::KindDeclaration& kind,
-                                  const std::string& present_message) {
+                                  const std::optional<std::string>& present_message) {
   if (!view.has_status) return "no operator has answered yet";
   std::string stored = kube::one_line(view.why(), max_reason_bytes);
   if (has_current_message(view.claim.status.reason, kind)) return stored;
-  if (!present_message.empty()) return kube::one_line(present_message, max_reason_bytes);
+  if (present_message) return kube::one_line(*present_message, max_reason_bytes);
   return view.has_own_message() ? as_last_known(stored) : stored;
 }
 
@@ -202,7 +202,7 @@ std::string queue_table(const GroupedClaims& claims, const core::KindDeclaration
     rows.push_back({kube::one_line(claim.spec.holder, max_holder_bytes), place, shown.view.shown_name(),
                     std::to_string(claim.spec.units), std::to_string(claim.spec.priority),
                     age(text_at(*shown.object, "metadata.creationTimestamp"), now),
-                    explain_waiting_claim(shown.view, kind, has_all ? shown.present_message : std::string{})});
+                    explain_waiting_claim(shown.view, kind, has_all ? shown.present_message : std::nullopt)});
   }
   add_kind_columns(rows, claims.waiting, kind);
   add_note_column(rows, claims.waiting);

@@ -7,6 +7,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,15 +16,15 @@ namespace konductor::kondctl {
 struct ListedClaim {  // a claim from a LIST response: parsed, and as JSON
   ClaimSnapshot view;
   std::shared_ptr<const nlohmann::json> object;
-  std::string present_message = {};  // see PresentQueue::message_of()
+  std::optional<std::string> present_message = {};  // see PresentQueue::message_of()
 };
 
 /// Marks a text that quotes a plugin's stored message for a waiting claim.
 [[nodiscard]] std::string as_last_known(const std::string& text);
 /// Returns why a claim waits for its grant. The operator writes a plugin's message only when the reason changes, so
-/// this prefers `present_message`, which is empty if it is not known. The result is safe to print.
+/// this prefers `present_message` if that is known. The result is safe to print.
 [[nodiscard]] std::string explain_waiting_claim(const ClaimSnapshot& view, const core::KindDeclaration& kind,
-                                                const std::string& present_message);
+                                                const std::optional<std::string>& present_message);
 
 [[nodiscard]] kube::NamespacedName name_of(const nlohmann::json& object);
 

@@ -5,26 +5,25 @@
 namespace konductor::kondctl {
 
 void OutageTracker::begin(MonoTime now, Error error) {
-  if (!since_) since_ = now;
+  if (!error_) since_ = now;
   error_ = std::move(error);
 }
 
 // `is_reported_` stays set, so a tracker reports at most one outage in its lifetime.
 void OutageTracker::end() {
-  since_.reset();
-  error_ = {};
+  error_.reset();
 }
 
 std::optional<std::string> OutageTracker::take_due(MonoTime now) {
   const auto at = next();
   if (!at || now < *at) return std::nullopt;
   is_reported_ = true;
-  return why() + "; trying again";
+  return error_->detail + "; trying again";
 }
 
 std::optional<MonoTime> OutageTracker::next() const {
-  if (is_reported_ || !since_) return std::nullopt;
-  return *since_ + report_after;
+  if (is_reported_ || !error_) return std::nullopt;
+  return since_ + report_after;
 }
 
 bool is_permanent_failure(Errc code, bool was_read) {

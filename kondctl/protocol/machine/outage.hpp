@@ -16,17 +16,17 @@ class OutageTracker {
   /// Records a failed request. The outage counts from the first failure since end().
   void begin(MonoTime now, Error error);
   void end();
-  [[nodiscard]] const std::string& why() const { return error_.detail; }  // the last failure; empty: there is no outage
-  [[nodiscard]] const ErrorCause& cause() const { return error_.cause; }
+  [[nodiscard]] const std::optional<Error>& error() const { return error_; }  // the last failure, during an outage
+  [[nodiscard]] ErrorCause cause() const { return error_ ? error_->cause : ErrorCause{}; }
 
   /// Returns the message for the user if it is due, and marks it as reported.
   [[nodiscard]] std::optional<std::string> take_due(MonoTime now);
-  /// Returns when that message is due. Empty if there is no outage, or if it was reported.
+  /// Returns when that message is due. Returns nothing if there is no outage, or if it was reported.
   [[nodiscard]] std::optional<MonoTime> next() const;
 
  private:
-  std::optional<MonoTime> since_;
-  Error error_;
+  std::optional<Error> error_;
+  MonoTime since_{};  // the first failure; only valid with `error_`
   bool is_reported_ = false;
 };
 

@@ -315,7 +315,7 @@ void EvaluationMachine::Impl::evaluate(const std::vector<core::Dependency>& depe
     if (const auto code = permanent_failure(object, dependencies))
       return finish(*code, object.message.empty() ? refusal_ : object.message, refusal_cause_);
   // With --timeout 0, "not met" is the final answer only if all objects have been read and no request is failing.
-  if (state_.settings.tries_once && !view_.is_unanswered(primitive_.name()) && outage_.why().empty()) return time_out();
+  if (state_.settings.tries_once && !view_.is_unanswered(primitive_.name()) && !outage_.error()) return time_out();
   if (verdict.message.empty()) return progress_.clear();
   progress_.set("waiting", "waiting: " + verdict.message);
 }
@@ -356,7 +356,7 @@ void EvaluationMachine::Impl::time_out() {
 }
 
 std::string EvaluationMachine::Impl::explain_delay() const {
-  if (!outage_.why().empty()) return outage_.why();
+  if (outage_.error()) return outage_.error()->detail;
   if (!outcome_.phase_message.empty()) return outcome_.phase_message;
   return "no answer from " + state_.settings.server_description;
 }

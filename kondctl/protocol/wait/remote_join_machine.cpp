@@ -44,9 +44,9 @@ WaitStep RemoteJoinMachine::resume(const MachineEvent& event, Now now) {
   if (const auto* received = std::get_if<ResponseReceived>(&event)) on_response(*received);
   if (const auto update = state_.on_watch_event(watch_, event)) {
     if (update->object) {
-      on_poll(Result<json>(*update->object));
+      on_poll(*update->object);
     } else {
-      on_poll(Result<json>(std::unexpected(Error{Errc::not_found, "it was deleted"})));
+      on_poll(std::unexpected(Error{Errc::not_found, "it was deleted"}));
     }
   }
   if (const auto* signalled = std::get_if<Signalled>(&event)) finish(join_.end_by_signal(signalled->signal, request_));
@@ -68,7 +68,6 @@ void RemoteJoinMachine::on_response(const ResponseReceived& event) {
   const auto sent = slot_.take(event.id);
   if (!sent) return;
   const Result<json> response = kube::parse_response(event.response, describe_operation(sent->op, *request_.join));
-  last_error_ = response ? Error{} : response.error();
   if (response) state_.delay.reset();
   if (!response && is_retryable(response.error().code)) {
     outage_.begin(state_.now.mono, response.error());
@@ -175,16 +174,16 @@ void RemoteJoinMachine::give_up() {
   const std::string why = explain_delay() + join_.what_stays(request_);
   const std::string time = kube::to_string(deadline().value_or(state_.now.mono) - state_.started);
   if (tries_once() && is_counted_)
-    return finish({ExitCode::timed_out, fmt::format("timed out after 0s {}: {}", while_waiting(request_), why),
-                   last_error_.cause});
+    return finish(
+        {ExitCode::timed_out, fmt::format("timed out after 0s {}: {}", while_waiting(request_), why), outage_.cause()});
   if (state_.settings.deadline)
     return finish({ExitCode::timed_out, fmt::format("timed out after {} {}: {}", time, while_waiting(request_), why),
-                   last_error_.cause});
-  finish({ExitCode::unreachable, fmt::format("no answer within {}: {}", time, why), last_error_.cause});
+                   outage_.cause()});
+  finish({ExitCode::unreachable, fmt::format("no answer within {}: {}", time, why), outage_.cause()});
 }
 
 std::string RemoteJoinMachine::explain_delay() const {
-  if (!last_error_.detail.empty()) return last_error_.detail;
+  if (outage_.error()) return outage_.error()->detail;
   if (is_counted_) return fmt::format("it is not {} yet", request_.kind->wait.open_phase);
   if (join_.joined()) return "no operator has counted the claim yet: is `konductor` running?";
   return "no answer from " + state_.settings.server_description;

@@ -48,7 +48,6 @@ class RemoteJoinMachine {
   std::string version_;      // the claim's resourceVersion to watch from; empty: GET first
   bool is_counted_ = false;  // the primitive counts the claim, but has not opened or failed yet
   MonoTime counted_at_;      // when is_counted_ became true
-  Error last_error_;         // its detail is empty if the last request succeeded
   std::string warned_;       // the last warning about the claim
   WaitOutcome outcome_;
   bool finished_ = false;

@@ -446,7 +446,7 @@ std::string WaitMachine::Impl::explain_delay() const {
 }
 
 std::string WaitMachine::Impl::reason_for_delay() const {
-  if (!outage_.why().empty()) return outage_.why();
+  if (outage_.error()) return outage_.error()->detail;
   if (!primitive_.exists() && absence_.is_absent()) return "it " + absence_.state();
   if (!primitive_.exists() || has_to_join()) return "no answer from " + state_.settings.server_description;
   if (!request_.wait) return "no operator has identified this Pod's participant yet: is `konductor` running?";

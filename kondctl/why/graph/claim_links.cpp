@@ -238,11 +238,11 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     if (!node.cause && count > 0) node.cause = explain_hidden_object(cluster, node, kind.claim_resource(), ns);
   }
   for (const ClaimRecord* record : waiting) {
-    const std::string present = sees_all ? queue.message_of(record->view.claim) : std::string{};
-    const LinkId wait = add_wait(graph, cluster, id, *record, explain_waiting_claim(record->view, kind, present));
+    const auto present = sees_all ? queue.message_of(record->view.claim) : std::nullopt;
+    const auto text = present ? std::optional(present->text) : std::nullopt;
+    const LinkId wait = add_wait(graph, cluster, id, *record, explain_waiting_claim(record->view, kind, text));
     Link& link = graph.links[wait];
-    if (!present.empty() && link.as<WaitLink>().is_only_queued)
-      link.as<WaitLink>().has_own_message = queue.has_own_message(record->view.claim);
+    if (present && link.as<WaitLink>().is_only_queued) link.as<WaitLink>().has_own_message = present->is_own;
     link.cause = cause_of_wait(graph, link, record->view);
     const bool is_skipped = link.cause && record->view.has_status;  // the operator skips a refused claim
     if (sees_all && facts != nullptr && !is_skipped)

@@ -44,7 +44,7 @@ TEST(OutageTracker, is_said_once_when_it_has_lasted_for_3_seconds) {
   outage.begin(wait_began, {Errc::unavailable, "cut"});
   outage.end();
   EXPECT_EQ(outage.take_due(wait_began + seconds{5}), std::nullopt) << "it is over";
-  EXPECT_EQ(outage.why(), "");
+  EXPECT_FALSE(outage.error());
   outage.begin(wait_began + seconds{10}, {Errc::unavailable, "cut"});
   outage.begin(wait_began + seconds{12}, {Errc::unavailable, "refused"});
   EXPECT_EQ(outage.next(), wait_began + seconds{13}) << "it counts from the first failure";
