@@ -164,7 +164,7 @@ void ClaimIndex::enter(KnownClaim& known) {
   held_units_ += units_of(claim);
   add_elsewhere(claim, units_of(claim));
   if (claim.status.held_units > 0) holders_.insert(&known);
-  if (claim.status.phase == Phase::revoking || !known.notes.liveness.problem.empty()) open(known);
+  if (claim.status.phase == Phase::revoking || known.notes.liveness.problem) open(known);
 }
 
 /// Counts only claims under which Pods run, because these Pods outlive the claim if their namespace is deleted.

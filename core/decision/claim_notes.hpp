@@ -15,22 +15,20 @@ namespace konductor::core {
 
 /// The result of the last write of a claim, or of the last request for its participant.
 struct LastWrite {
-  bool refused = false;     // the server will refuse this write each time
-  std::string error;        // why it failed; empty: it did not fail, or it met a conflict
-  std::string conflict_rv;  // resourceVersion that had a conflict; a newer one ends the back-off early
+  bool refused = false;              // the server will refuse this write each time
+  std::optional<std::string> error;  // why it failed; a conflict is no failure
+  std::string conflict_rv;           // resourceVersion that had a conflict; a newer one ends the back-off early
   kube::Retry retry;
 
   /// Returns whether the write will keep failing until a person fixes the cause of `error`.
-  [[nodiscard]] bool fails_persistently() const {
-    return !error.empty() && (refused || retry.failures >= kube::many_failures);
-  }
+  [[nodiscard]] bool fails_persistently() const { return error && (refused || retry.failures >= kube::many_failures); }
 };
 
 /// The search for a claim's participant.
 struct ParticipantSearch {
   std::optional<OwningJob> job;      // the Job that owns the claim's Pod; it must be read to find the participant
   std::optional<Participant> found;  // the participant, which must still be written on the claim
-  std::string gone;                  // why the search has failed for good; empty: it has not
+  std::optional<std::string> gone;   // why the search has failed for good
   std::string reason;                // reason of the condition Participant, which says why the participant is unknown
   bool explained = false;            // the condition Participant was written, or is being written
 };

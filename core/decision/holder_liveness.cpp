@@ -37,9 +37,9 @@ struct Holders {
   }
   /// Returns "pod NAME on node NODE" for the first holder, or "pod NAME" while its node is unknown.
   [[nodiscard]] std::string pod() const {
-    const std::string& node = first->notes.liveness.node;
-    if (node.empty()) return fmt::format("pod {}", first->claim.spec.pod_name);
-    return fmt::format("pod {} on node {}", first->claim.spec.pod_name, node);
+    const auto& node = first->notes.liveness.node;
+    if (!node) return fmt::format("pod {}", first->claim.spec.pod_name);
+    return fmt::format("pod {} on node {}", first->claim.spec.pod_name, *node);
   }
 };
 
@@ -47,12 +47,12 @@ std::string lost_message(const KindDeclaration& kind, const Holders& lost) {
   const HolderLiveness& liveness = lost.first->notes.liveness;
   const std::string finding =
       fmt::format("{} holds {} {} and {}{}. Its containers may still run, so the claim does not expire", lost.pod(),
-                  kind.claim.singular, lost.first->claim.metadata.key, liveness.problem, lost.others());
-  if (liveness.node.empty()) return fmt::format("{}. If they have stopped, delete the Pod with --force", finding);
+                  kind.claim.singular, lost.first->claim.metadata.key, *liveness.problem, lost.others());
+  if (!liveness.node) return fmt::format("{}. If they have stopped, delete the Pod with --force", finding);
   return fmt::format(
       "{}. If the node is permanently lost, delete it (`kubectl delete node {}`), or set the taint: `kubectl taint "
       "nodes {} {}`",
-      finding, liveness.node, liveness.node, out_of_service);
+      finding, *liveness.node, *liveness.node, out_of_service);
 }
 
 void show_asked_back(const KindDeclaration& kind, const Primitive& primitive, const Holders& asked,
@@ -79,7 +79,7 @@ void show_silence(const KindDeclaration& kind, const Primitive& primitive, const
         "{} {} of {}{} {} for {}. The claim is held until it is deleted. Start the controller again, for example "
         "konductor jobs",
         kind.claim.singular, claim.metadata.key, claim.spec.holder, silent.others(),
-        silent.first->notes.liveness.problem, kube::to_string(controller_silence));
+        *silent.first->notes.liveness.problem, kube::to_string(controller_silence));
     shown.conditions.push_back({controller_silent, ConditionStatus::true_, not_renewed_reason, message});
     shown.events.push_back({/*warning=*/true, controller_silent, message});
   } else if (says_true(primitive, controller_silent)) {
@@ -93,7 +93,7 @@ void show_silence(const KindDeclaration& kind, const Primitive& primitive, const
 void HolderLiveness::forget_result() {
   known = false;
   node_is_next = false;
-  problem.clear();
+  problem.reset();
 }
 
 std::optional<std::string> find_overdue_deletion(const json& pod, kube::Duration ttl, kube::WallTime now) {
@@ -123,9 +123,9 @@ void show_holders(const KindDeclaration& kind, const Primitive& primitive, const
     const Claim& claim = known->claim;
     if (!holds(claim.status.phase)) continue;
     const auto lifetime = lifetime_of(claim, primitive.lifetime);
-    if (lifetime == ClaimLifetime::until_released && !known->notes.liveness.problem.empty()) silent.add(*known);
+    if (lifetime == ClaimLifetime::until_released && known->notes.liveness.problem) silent.add(*known);
     if (lifetime != ClaimLifetime::pod) continue;
-    if (!known->notes.liveness.problem.empty()) lost.add(*known);
+    if (known->notes.liveness.problem) lost.add(*known);
     if (claim.status.phase == Phase::revoking) asked.add(*known);
     all_known = all_known && known->notes.liveness.known;
   }

@@ -28,9 +28,9 @@ struct HolderLiveness {
   bool in_flight = false;                   // a GET of the Pod or its node is in flight
   bool known = false;                       // this leader has granted the claim, or has checked the holder once
   bool node_is_next = false;                // the Pod was read and is not overdue, so its node is read next
-  std::string node;                         // name of the Pod's node; empty: not known yet
-  // Why the Pod may be lost, or that its controller has stopped renewing, as a clause for messages. Empty: no problem.
-  std::string problem;
+  std::optional<std::string> node;          // name of the Pod's node, once that is known
+  // Why the Pod may be lost, or that its controller has stopped renewing, as a clause for messages.
+  std::optional<std::string> problem;
 };
 
 /// Returns a clause for HolderLiveness::problem if the Pod's deletion is overdue by `ttl` or more.

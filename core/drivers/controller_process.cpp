@@ -71,7 +71,7 @@ ControllerProcess::ControllerProcess(const ControllerOptions& options, Settings 
 Result<void> ControllerProcess::run(const kube::Environment& environment) {
   const auto access = kube::load_config({options_.kubeconfig, options_.context}, environment);
   if (!access) return std::unexpected(access.error());
-  if (!access->warning.empty()) spdlog::warn("{}", access->warning);
+  if (access->warning) spdlog::warn("{}", *access->warning);
   kube::TransportSettings transport;
   transport.user_agent = "konductor/" KONDUCTOR_VERSION;
   transport.max_connections = std::max(transport.max_connections, settings_.connections);
@@ -123,13 +123,13 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   const auto settings = election_settings(options_, access, settings_);
   lock_namespace_ = settings.ns;
   spdlog::info("{} contends for the lock {}/{}", settings.identity, settings.ns, settings.name);
-  const auto on_change = [this, identity = settings.identity](bool leading, const std::string& problem) {
+  const auto on_change = [this, identity = settings.identity](bool leading, const std::optional<std::string>& problem) {
     on_restore(elector_->elector().restore());
     // The Lease can still name this process after it has stopped leading.
     const std::string& holder = elector_->elector().holder();
     const bool other_leads = !leading && !holder.empty() && holder != identity && restore_ == kube::Restore::none;
-    if (!problem.empty()) {
-      spdlog::warn("election: {}", problem);
+    if (problem) {
+      spdlog::warn("election: {}", *problem);
     } else if (leading) {
       spdlog::info("leading");
     } else if (other_leads) {
@@ -206,8 +206,7 @@ std::vector<std::string> ControllerProcess::connection_problems() const {
   std::vector<std::string> problems;
   if (restore_ != kube::Restore::none) problems.push_back(restore_problem());
   if (auto warning = client_->find_delay_warning()) problems.push_back(std::move(*warning));
-  if (elector_ && !elector_->elector().problem().empty())
-    problems.push_back("election: " + elector_->elector().problem());
+  if (elector_ && elector_->elector().problem()) problems.push_back("election: " + *elector_->elector().problem());
   return problems;
 }
 

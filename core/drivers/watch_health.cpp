@@ -11,9 +11,9 @@ void WatchHealth::see(const kube::ViewEvent& event) {
   if (event.kind == Kind::failed) {
     if (why_ != event.message) spdlog::warn("{}", event.message);
     why_ = event.message;
-  } else if (is_current && !why_.empty()) {
-    spdlog::info("recovered: {}", why_);
-    why_.clear();
+  } else if (is_current && why_) {
+    spdlog::info("recovered: {}", *why_);
+    why_.reset();
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include "kube/client/view_event.hpp"
 
+#include <optional>
 #include <string>
 
 namespace konductor::core {
@@ -10,11 +11,11 @@ namespace konductor::core {
 class WatchHealth {
  public:
   void see(const kube::ViewEvent& event);
-  /// Returns why the watch fails. Empty if it works.
-  [[nodiscard]] const std::string& why() const { return why_; }
+  /// Returns why the watch fails, or nothing if it works.
+  [[nodiscard]] const std::optional<std::string>& why() const { return why_; }
 
  private:
-  std::string why_;
+  std::optional<std::string> why_;
 };
 
 }  // namespace konductor::core

@@ -217,10 +217,10 @@ class Decider {
     const auto [code, took] = *result;
     if (took > decide_limit)
       return std::unexpected(Error{Errc::timeout, decision_name(subject_, input) + " " + too_slow(took).detail});
-    if (!sink_.breach().empty())
+    if (sink_.breach())
       return std::unexpected(
           Error{Errc::plugin_incompatible,
-                fmt::format("{} breaks the contract: {}", decision_name(subject_, input), sink_.breach())});
+                fmt::format("{} breaks the contract: {}", decision_name(subject_, input), *sink_.breach())});
     const auto& left_out = observation.left_out;
     // A KONDUCTOR_SHOW_* return code is an error if the requested claims were not left out.
     Plan retry;

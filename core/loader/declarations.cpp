@@ -26,9 +26,9 @@ constexpr std::size_t max_text = std::size_t{256} << 10U;
 /// Copies strings and lists out of the ABI's structs, and remembers the first error. `member` names the struct member.
 class Reader {
  public:
-  [[nodiscard]] const std::string& failure() const { return failure_; }
+  [[nodiscard]] const std::optional<std::string>& failure() const { return failure_; }
   void fail(std::string what) {
-    if (failure_.empty()) failure_ = std::move(what);
+    if (!failure_) failure_ = std::move(what);
   }
 
   std::string text(konductor_str from, std::string_view member) {
@@ -89,7 +89,7 @@ class Reader {
   }
 
  private:
-  std::string failure_;
+  std::optional<std::string> failure_;
 };
 
 std::string item_member(const char* list, std::size_t index, const char* member) {
@@ -329,7 +329,7 @@ void read_extensions(const konductor_kind& from, const std::string& subject, Kin
     if (from.extensions[i].data == nullptr) reader.fail(item_member("extensions", i, "data") + ": is a null pointer");
   }
   // find_extension() and facts_extension() read the list without checks, so the list must be valid.
-  if (!reader.failure().empty()) return;
+  if (reader.failure()) return;
   if (const void* hints = find_extension(from, KONDUCTOR_HINTS))
     read_hints(*static_cast<const konductor_hints*>(hints), kind, reader);
   const auto* const given = facts_extension(from);
@@ -369,7 +369,7 @@ Result<KindDeclaration> declare_kind(const konductor_kind& given, std::string_vi
   read_for_job(from, kind, reader);
   read_extensions(from, where, kind, reader);
   if (from.decide == nullptr) reader.fail("decide: is a null pointer");
-  if (!reader.failure().empty()) return std::unexpected(refused(where, reader.failure()));
+  if (reader.failure()) return std::unexpected(refused(where, *reader.failure()));
   note_own_fields(kind);
   if (const auto checked = check_kind_declaration(kind); !checked)
     return std::unexpected(refused(where, checked.error().detail));
@@ -393,7 +393,7 @@ Result<PluginDeclaration> declare_plugin(const konductor_plugin& given, const Mo
     reader.fail(fmt::format("version: \"{}\" is not of the form 1.2.3", plugin.version));
   if (from.kind_count == 0) reader.fail("kinds: there are none");
   const auto count = reader.count(static_cast<const void*>(from.kinds), from.kind_count, "kinds", max_kinds);
-  if (!reader.failure().empty()) return std::unexpected(refused(subject, reader.failure()));
+  if (reader.failure()) return std::unexpected(refused(subject, *reader.failure()));
 
   for (std::size_t i = 0; i < count; ++i) {
     if (from.kinds[i] == nullptr)

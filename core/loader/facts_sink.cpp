@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -70,13 +71,13 @@ class FactsSink {
   }
 
   Result<Facts> take() {
-    if (breach_.empty()) return std::move(facts_);
-    return std::unexpected(Error{Errc::plugin_incompatible, "breaks the contract: it states " + breach_});
+    if (!breach_) return std::move(facts_);
+    return std::unexpected(Error{Errc::plugin_incompatible, "breaks the contract: it states " + *breach_});
   }
 
  private:
   void fail(std::string what) {
-    if (breach_.empty()) breach_ = std::move(what);
+    if (!breach_) breach_ = std::move(what);
   }
 
   bool check_claim(std::size_t index) {
@@ -101,7 +102,7 @@ class FactsSink {
   const konductor_input& input_;
   std::vector<bool> has_blockers_;
   Facts facts_;
-  std::string breach_;
+  std::optional<std::string> breach_;
 };
 
 /// Turns a member function of FactsSink into a C callback, whose `context` is the FactsSink.

@@ -100,7 +100,7 @@ Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
 void Sink::begin(const Observation& observation) {
   observation_ = &observation;
   plan_ = {};
-  breach_.clear();
+  breach_.reset();
   has_verdict_.assign(observation.claims.size(), false);
   grants_ = 0;
   verdicts_at_amount_ = 0;
@@ -117,7 +117,7 @@ std::string Sink::last_message() const {
 
 void Sink::fail(const std::string& what) {
   // `what` may quote the plugin, and is shown in logs and conditions.
-  if (breach_.empty()) breach_ = kube::one_line(what);
+  if (!breach_) breach_ = kube::one_line(what);
 }
 
 std::string_view Sink::take_view(konductor_str text, std::string_view what) {
@@ -176,7 +176,7 @@ std::string Sink::take_given(konductor_str text, VerdictKind kind) {
     fail(fmt::format("the value of a grant is not UTF-8 text of at most {} bytes without control characters",
                      KONDUCTOR_LONGEST_GIVEN));
   }
-  return breach_.empty() ? std::string(given) : std::string{};
+  return breach_ ? std::string{} : std::string(given);
 }
 
 /// Checks the verdicts `finish` and `satisfied`. Returns the end of an error message if the claim cannot get one.
@@ -213,7 +213,7 @@ std::optional<std::string> Sink::find_transition_problem(const ClaimFacts& claim
 }
 
 void Sink::verdict(std::size_t index, const konductor_verdict* given) {
-  if (!breach_.empty()) return;
+  if (breach_) return;
   if (given == nullptr) return fail("gives a verdict that is a null pointer");
   if (index >= has_verdict_.size())
     return fail(fmt::format("gives a verdict on claim {} of {}", index, has_verdict_.size()));
@@ -256,7 +256,7 @@ Verdict* Sink::take_amount(std::int64_t amount, VerdictKind kind, std::string_vi
   } else if (amount < 0) {
     fail(fmt::format("gives a {} that is negative", what));
   }
-  return breach_.empty() ? &plan_.verdicts.back() : nullptr;
+  return breach_ ? nullptr : &plan_.verdicts.back();
 }
 
 void Sink::retry_after(std::int64_t duration) {
@@ -294,13 +294,14 @@ void Sink::condition(konductor_str type, konductor_condition_status status, kond
 }
 
 /// A dependency can contain user input. So an invalid string makes it `malformed`, and is not the plugin's breach.
-std::string Sink::take_dependency_text(konductor_str from, std::string_view what, std::string& malformed) {
+std::string Sink::take_dependency_text(konductor_str from, std::string_view what,
+                                       std::optional<std::string>& malformed) {
   const auto text = take_view(from, what);
   std::string_view error;
   if (text.size() > max_message) error = " is longer than 1024 bytes";
   if (error.empty() && !kube::is_text(text)) error = " is not UTF-8 text, or has a NUL in it";
   if (error.empty()) return std::string(text);
-  if (malformed.empty()) malformed.append(what).append(error);
+  if (!malformed) malformed = fmt::format("{}{}", what, error);
   return {};
 }
 
@@ -314,7 +315,7 @@ void Sink::need(const konductor_need* given) {
   const auto same = [&](const auto& other) { return other.id == need.id; };
   if (std::ranges::any_of(plan_.dependencies, same)) return fail(fmt::format("gives the need \"{}\" twice", need.id));
 
-  std::string malformed;
+  std::optional<std::string> malformed;
   need.group = take_dependency_text(copy.group, "the API group", malformed);
   need.version = take_dependency_text(copy.version, "the version", malformed);
   need.plural = take_dependency_text(copy.plural, "the type", malformed);
@@ -331,7 +332,7 @@ void Sink::need(const konductor_need* given) {
     for (std::size_t i = 0; i < copy.field_count; ++i)
       need.fields.push_back(take_dependency_text(copy.fields[i], "the path of a field", malformed));
   }
-  need.malformed = malformed.empty() ? find_dependency_problem(need).value_or("") : malformed;
+  need.malformed = malformed ? malformed : find_dependency_problem(need);
   plan_.dependencies.push_back(std::move(need));
 }
 

@@ -33,8 +33,8 @@ class Sink {
   void begin(const Observation& observation);  // starts a decision, which `observation` must outlive
   [[nodiscard]] const konductor_sink& c_sink() const { return c_sink_; }
 
-  /// Returns how the plugin broke the contract, as a message without a subject, or an empty string.
-  [[nodiscard]] const std::string& breach() const { return breach_; }
+  /// Returns how the plugin broke the contract, as a message without a subject.
+  [[nodiscard]] const std::optional<std::string>& breach() const { return breach_; }
   /// Returns the message of the last condition, or else of the last event. It explains why a plugin has failed.
   [[nodiscard]] std::string last_message() const;
   Plan take_plan();
@@ -66,7 +66,7 @@ class Sink {
   [[nodiscard]] std::optional<std::string> find_transition_problem(const ClaimFacts& claim, VerdictKind kind) const;
   [[nodiscard]] std::optional<std::string> find_report_problem(const ClaimFacts& claim, VerdictKind kind) const;
   std::string take_given(konductor_str text, VerdictKind kind);
-  std::string take_dependency_text(konductor_str from, std::string_view what, std::string& malformed);
+  std::string take_dependency_text(konductor_str from, std::string_view what, std::optional<std::string>& malformed);
 
   Mode mode_;
   bool gives_ = false;
@@ -77,7 +77,7 @@ class Sink {
   konductor_sink c_sink_;
   const Observation* observation_ = nullptr;
   Plan plan_;
-  std::string breach_;
+  std::optional<std::string> breach_;
   std::vector<bool> has_verdict_;  // by claim index
   std::uint32_t grants_ = 0;
   std::size_t verdicts_at_amount_ = 0;  // number of verdicts at the latest amount; each verdict takes only one

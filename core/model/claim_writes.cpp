@@ -101,10 +101,10 @@ kube::Request publish_verdict(const KindDeclaration& kind, const Claim& claim, c
   auto updated = condition(served_condition, served ? "True" : "False", reason, verdict.message, server_now);
   json all = conditions_with(claim, std::move(updated));
   // A warning replaces any earlier condition Participant.
-  if (!verdict.warning.empty()) {
+  if (verdict.warning) {
     std::erase_if(all.get_ref<json::array_t&>(),
                   [](const json& entry) { return kube::text_at(entry, "type") == participant_condition; });
-    all.push_back(condition(participant_condition, "False", surplus, verdict.warning, server_now));
+    all.push_back(condition(participant_condition, "False", surplus, *verdict.warning, server_now));
   }
   return status_patch(kind, claim, {{"conditions", std::move(all)}});
 }
@@ -131,9 +131,9 @@ kube::Request resolve_participant(const KindDeclaration& kind, const Claim& clai
                                   kube::WallTime server_now) {
   json status = {{"participant", participant.id}};
   // An earlier condition Participant, such as that of explain_unresolved(), is replaced or removed.
-  if (!participant.why_by_pod.empty()) {
+  if (participant.why_by_pod) {
     status["conditions"] = conditions_with(claim, condition(participant_condition, "False", pod_is_participant_reason,
-                                                            by_pod_message(kind, participant.why_by_pod), server_now));
+                                                            by_pod_message(kind, *participant.why_by_pod), server_now));
   } else if (!claim.status.participant_reason.empty()) {
     status["conditions"] = conditions_without(claim, participant_condition);
   }

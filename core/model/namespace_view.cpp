@@ -8,7 +8,7 @@ namespace konductor::core {
 
 std::set<std::string> NamespaceView::on_event(const kube::ViewEvent& event) {
   const bool is_refused = event.kind == kube::ViewEvent::Kind::failed && event.code == Errc::forbidden;
-  refusal_ = is_refused ? event.message : std::string{};
+  refusal_ = is_refused ? std::optional(event.message) : std::nullopt;
   switch (event.kind) {
     case kube::ViewEvent::Kind::begin: labels_.begin_list(); break;
     case kube::ViewEvent::Kind::apply: {

@@ -5,6 +5,7 @@
 #include "kube/values/label_selector.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -18,12 +19,12 @@ class NamespaceView {
   std::set<std::string> on_event(const kube::ViewEvent& event);
   /// Returns null if the namespace is not in the cache. The cache may lag, so the namespace may still exist.
   [[nodiscard]] const kube::Labels* labels_of(const std::string& name) const;
-  /// Returns the API server's message while the watch fails with Forbidden, or else an empty string.
-  [[nodiscard]] const std::string& refusal() const noexcept { return refusal_; }
+  /// Returns the API server's message while the watch fails with Forbidden.
+  [[nodiscard]] const std::optional<std::string>& refusal() const noexcept { return refusal_; }
 
  private:
   kube::Store<std::map<std::string, kube::Labels>> labels_;
-  std::string refusal_;
+  std::optional<std::string> refusal_;
 };
 
 }  // namespace konductor::core

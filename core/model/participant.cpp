@@ -115,7 +115,7 @@ std::optional<std::string> find_job_deletion(const OwningJob& job, const json* o
 }
 
 JobIdentity identity_of(const OwningJob& job, const json& object) {
-  JobIdentity identity{job.uid, find_reason_to_count_by_pod(job, object).value_or("")};
+  JobIdentity identity{job.uid, find_reason_to_count_by_pod(job, object)};
   const auto meta = kube::parse_meta(object);
   const auto* owner = meta ? controller_of(*meta) : nullptr;
   if (owner == nullptr || owner->kind == "CronJob" || !may_exist(*owner)) return identity;
@@ -125,8 +125,7 @@ JobIdentity identity_of(const OwningJob& job, const json& object) {
 
 Participant participant_of(const NamedPod& pod, const OwningJob& job, const JobIdentity& identity) {
   if (!job.index.empty()) return {identity.id + "/" + job.index, {}};
-  return identity.why_by_pod.empty() ? Participant{identity.id, {}}
-                                     : by_pod(pod, identity.why_by_pod, PodController::job);
+  return identity.why_by_pod ? by_pod(pod, *identity.why_by_pod, PodController::job) : Participant{identity.id, {}};
 }
 
 std::string identity_shown(const std::string& job_name, const NamedPod& pod, const std::string& participant) {

@@ -21,7 +21,7 @@ enum class PodController {
 
 struct Participant {
   std::string id;
-  std::string why_by_pod;  // why `id` is the Pod's UID, so that a retry is another participant; empty: it is not
+  std::optional<std::string> why_by_pod;  // if `id` is the Pod's UID, so that a retry is another participant: why
   PodController controller = PodController::other;  // only set if `id` is the Pod's UID
 };
 
@@ -41,8 +41,8 @@ struct OwningJob {
 
 /// The identity that all Pods of a Job share.
 struct JobIdentity {
-  std::string id;          // the participant; if Pods have an index, each of them is "ID/INDEX"
-  std::string why_by_pod;  // why each Pod without an index counts separately; empty: they count as one
+  std::string id;                         // the participant; if Pods have an index, each of them is "ID/INDEX"
+  std::optional<std::string> why_by_pod;  // if each Pod without an index counts separately: why
 };
 
 struct NamedPod {

@@ -179,10 +179,10 @@ struct Dependency {
   std::string object_name;
   std::string label_selector;
   std::vector<std::string> fields;
-  std::string kind = {};                    // a type name to resolve by discovery, instead of `plural`
-  std::string malformed = {};               // why the request is invalid; empty: it is valid
-  std::string owner = {};                   // KIND/NAME: selects by owner, instead of `label_selector`
-  std::optional<std::string> awaited = {};  // if set: also ask for the Availability of this value (may be "")
+  std::string kind = {};                      // a type name to resolve by discovery, instead of `plural`
+  std::optional<std::string> malformed = {};  // why the request is invalid
+  std::string owner = {};                     // KIND/NAME: selects by owner, instead of `label_selector`
+  std::optional<std::string> awaited = {};    // if set: also ask for the Availability of this value (may be "")
   bool operator==(const Dependency&) const = default;
 };
 

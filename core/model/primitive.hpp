@@ -34,7 +34,7 @@ struct Primitive {
   std::string state;            // status.state, the plugin's own memory, as JSON text; "{}" at first
   std::int64_t state_time = 0;  // microseconds by the server's clock when `state` was decided; 0: never
   std::optional<Ledger> ledger;
-  std::string ledger_error;  // why status.ledger cannot be read; empty: it can, or there is none
+  std::optional<std::string> ledger_error;  // why status.ledger cannot be read
   std::shared_ptr<const nlohmann::json> object;
 };
 

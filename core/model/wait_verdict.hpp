@@ -20,8 +20,8 @@ struct WaitVerdict {
     served,  // the primitive has opened, so the wait is over
     failed   // this wait can never succeed
   } kind = Kind::waiting;
-  std::string message;       // message of the condition that explains the status
-  std::string warning = {};  // only set by the operator: the primitive opened without this claim
+  std::string message;                      // message of the condition that explains the status
+  std::optional<std::string> warning = {};  // only set by the operator: the primitive opened without this claim
 };
 [[nodiscard]] WaitVerdict wait_verdict(const nlohmann::json& primitive, const WaitDeclaration& wait, Round round);
 

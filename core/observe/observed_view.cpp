@@ -411,7 +411,7 @@ ObservedObject ObservedView::explain_absence(const std::string& ns, const Tracke
   if (!settings_.scope.shared->knows(ns)) {
     entry.state = ObservedState::unsynced;
     entry.message = fmt::format("the labels of namespace {} are not known yet", ns);
-    if (const auto& refusal = settings_.scope.shared->refusal(); !refusal.empty()) entry.message += ": " + refusal;
+    if (const auto& refusal = settings_.scope.shared->refusal()) entry.message += ": " + *refusal;
   } else {
     entry.message = "it " + unavailable_to(ns);
   }

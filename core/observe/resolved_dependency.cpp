@@ -56,7 +56,7 @@ ResolvedDependency resolve_namespaced(const Dependency& dependency, const kube::
 ResolvedDependency resolve_dependency(const Dependency& dependency, const std::string& primitive_ns,
                                       const kube::ApiCatalogue* types, const std::string& types_unknown,
                                       const ObservationScope& scope) {
-  if (!dependency.malformed.empty()) return {ObservedState::malformed, dependency.malformed, {}};
+  if (dependency.malformed) return {ObservedState::malformed, *dependency.malformed, {}};
   if (dependency.kind.empty())  // it names the resource exactly, so no API discovery is needed
     return resolve_namespaced(dependency, {dependency.group, dependency.version, dependency.plural}, primitive_ns,
                               scope);

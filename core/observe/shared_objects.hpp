@@ -28,8 +28,8 @@ class SharedObjects {
                                                                const kube::Resource& type) const;
   /// Returns whether this namespace's labels are cached. Until then, it sees objects of other namespaces as `unsynced`.
   [[nodiscard]] bool knows(const std::string& ns) const { return namespaces_.labels_of(ns) != nullptr; }
-  /// Returns the API server's message while it forbids the watch of namespaces, or else an empty string.
-  [[nodiscard]] const std::string& refusal() const { return namespaces_.refusal(); }
+  /// Returns the API server's message while it forbids the watch of namespaces.
+  [[nodiscard]] const std::optional<std::string>& refusal() const { return namespaces_.refusal(); }
   /// Returns whether an object of another namespace allows the namespace `ns`.
   [[nodiscard]] bool lets_in(const CachedObject& object, const std::string& ns) const;
 

@@ -86,8 +86,8 @@ bool has_other_use(const KindDeclaration& kind, const std::string& name) {
 const std::string& key_on(const Workload& workload, const SettableField& field,
                           std::span<const KindDeclaration* const> named) {
   const auto uses_key = [&field](const KindDeclaration* kind) { return has_other_use(*kind, field.name); };
-  const bool is_taken = field.for_all.empty() || (is_number(*field.declared) && std::ranges::any_of(named, uses_key));
-  return is_taken || workload.has_annotation(field.for_kind) ? field.for_kind : field.for_all;
+  const bool is_taken = !field.for_all || (is_number(*field.declared) && std::ranges::any_of(named, uses_key));
+  return is_taken || workload.has_annotation(field.for_kind) ? field.for_kind : *field.for_all;
 }
 
 std::string allowed_values(const SettableField& field) {
@@ -164,7 +164,7 @@ std::vector<SettableField> settable_fields(const KindDeclaration& kind) {
       // The round is not one of these fields, because it has a member of its own, Requirement::round.
       if (name == kind.wait.round_field || !narrow_to_range_of_flags(kind, field)) continue;
       // A number whose name Konductor uses itself can still be set by the annotation for one kind.
-      if (core::is_reserved_key(name) || field.for_all == until_annotation) field.for_all.clear();
+      if (core::is_reserved_key(name) || field.for_all == until_annotation) field.for_all.reset();
     } else if (declared.type != ValueType::string || core::is_reserved_key(name)) {
       continue;
     }

@@ -20,8 +20,8 @@ namespace konductor::jobs {
 struct SettableField {
   const core::FieldDeclaration* declared = nullptr;  // points into the kind
   std::string name;
-  std::string for_all;   // key of the annotation for all kinds; empty: Konductor uses that key itself
-  std::string for_kind;  // key of the annotation for one kind
+  std::optional<std::string> for_all;  // key of the annotation for all kinds, unless Konductor uses that key itself
+  std::string for_kind;                // key of the annotation for one kind
   bool is_required = false;
   std::int64_t minimum = std::numeric_limits<std::int64_t>::min();  // of a number; microseconds for a duration
   std::int64_t maximum = std::numeric_limits<std::int64_t>::max();

@@ -69,8 +69,8 @@ Step wait_to_pass(const Requirement& requirement, const Claims& claims) {
   // Only a primitive that counts claims needs one from this workload in order to open. In the workload's namespace, the
   // claim is created only when the primitive's UID is known, because the claim may name that UID as its owner. In
   // another namespace, the operator answers on the claim (is_decided_on_claim), so no UID is needed.
-  const bool may_ask = requirement.kind->mode == Mode::counted &&
-                       (is_decided_on_claim(requirement) || !requirement.primitive_uid.empty());
+  const bool may_ask =
+      requirement.kind->mode == Mode::counted && (is_decided_on_claim(requirement) || requirement.primitive_uid);
   if (!may_ask || claim_for(requirement, claims) != nullptr) return {};
   return {Step::Kind::create_claim, &requirement};
 }
@@ -331,7 +331,7 @@ std::optional<kube::Duration> time_to_give_up(const Claims& claims, const Requir
       if (managed != nullptr && managed->claim.status.acknowledged && !managed->claim.stands_by()) return moment;
     } else {
       // A primitive that counts claims may open by this workload's claim.
-      const bool will_ask = requirement.kind->mode == Mode::counted && !requirement.primitive_uid.empty();
+      const bool will_ask = requirement.kind->mode == Mode::counted && requirement.primitive_uid;
       if (managed != nullptr || !will_ask) return moment;
     }
   }

@@ -1,33 +1,34 @@
 #include "jobs/claims/eligibility.hpp"
 
 #include "jobs/claims/reasons.hpp"
-#include "jobs/claims/requirements.hpp"
 #include "jobs/workloads/keys.hpp"
 
 #include <fmt/format.h>
+#include <utility>
 
 namespace konductor::jobs {
 
-std::optional<core::PlanEvent> kueue_event(const Workload& workload, bool has_our_label) {
-  using core::PlanEvent;
+std::optional<Requirements> requirements_left_to_kueue(const Workload& workload, bool has_our_label) {
+  const auto warn = [](const char* reason, std::string message) {
+    return Requirements{{}, core::PlanEvent{/*warning=*/true, reason, std::move(message)}};
+  };
   if (workload.is_running || !workload.type->started_by_kueue) return std::nullopt;
   if (!workload.blocks_kueue_admission()) {
     if (!workload.is_managed_by_kueue()) return std::nullopt;
-    return has_our_label ? PlanEvent{/*warning=*/true, managed_by_kueue_reason, kueue_comes_first} : PlanEvent{};
+    return has_our_label ? warn(managed_by_kueue_reason, kueue_comes_first) : Requirements{};
   }
   const auto fact = fmt::format("annotation {} has {}", admission_annotation, admission_name);
   if (!workload.is_managed_by_kueue() || !has_our_label) {
     if (!workload.suspended) return std::nullopt;
     const std::string missing = has_our_label ? fmt::format("the label {}", queue_label) : "a label of Konductor";
-    return PlanEvent{
-        /*warning=*/true, invalid_request,
-        fmt::format("{}, but the {} lacks {}. Add the label, or remove that name", fact, workload.type->kind, missing)};
+    return warn(invalid_request, fmt::format("{}, but the {} lacks {}. Add the label, or remove that name", fact,
+                                             workload.type->kind, missing));
   }
   if (workload.suspended) return std::nullopt;  // the normal case: it waits for Konductor, then for Kueue
-  return PlanEvent{/*warning=*/true, managed_by_kueue_reason,
-                   fmt::format("the {} runs without Konductor's limit, although its {}. Check that Kueue serves its "
-                               "namespace and type, and has the feature AdmissionGatedBy turned on",
-                               workload.type->kind, fact)};
+  return warn(managed_by_kueue_reason,
+              fmt::format("the {} runs without Konductor's limit, although its {}. Check that Kueue serves its "
+                          "namespace and type, and has the feature AdmissionGatedBy turned on",
+                          workload.type->kind, fact));
 }
 
 std::optional<std::string> find_reason_not_to_wait(const Workload& workload) {

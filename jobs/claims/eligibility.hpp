@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/model/plan.hpp"
+#include "jobs/claims/requirements.hpp"
 #include "jobs/workloads/workload.hpp"
 
 #include <optional>
@@ -9,9 +9,9 @@
 /// Checks whether a workload can wait at all, whatever it waits for.
 namespace konductor::jobs {
 
-/// Returns nothing if Kueue's label and annotation let the workload ask for claims. Otherwise returns the Event to
-/// publish, which has an empty reason if there is nothing to report. `has_our_label`: it has a label of Konductor.
-[[nodiscard]] std::optional<core::PlanEvent> kueue_event(const Workload& workload, bool has_our_label);
+/// Returns nothing if Kueue's label and annotation let the workload ask for claims. Otherwise returns empty
+/// Requirements, with an Event if something is wrong. `has_our_label`: it has a label of Konductor.
+[[nodiscard]] std::optional<Requirements> requirements_left_to_kueue(const Workload& workload, bool has_our_label);
 
 /// If Konductor could not tell when the workload's Pods have ended, returns why.
 [[nodiscard]] std::optional<std::string> find_reason_not_to_wait(const Workload& workload);

@@ -14,7 +14,7 @@ namespace {
 std::vector<std::string> annotations_for(const core::KindDeclaration& kind) {
   std::vector<std::string> keys;
   for (const auto& field : settable_fields(kind)) {
-    if (!field.for_all.empty()) keys.push_back(field.for_all);
+    if (field.for_all) keys.push_back(*field.for_all);
     keys.push_back(field.for_kind);
   }
   if (!kind.units_field.empty()) keys.push_back(prefix + kind.units_field);

@@ -225,12 +225,12 @@ Result<std::vector<Requirement>> requirements_of_rule(std::string_view rule, std
 
 Requirements requirements_under_rules(const Workload& pod, Kinds kinds) {
   const auto invalid = [](std::string why) {
-    return Requirements{{}, {/*warning=*/true, invalid_request, std::move(why)}};
+    return Requirements{{}, core::PlanEvent{/*warning=*/true, invalid_request, std::move(why)}};
   };
   if (pod.too_large) return invalid(*pod.too_large);
   std::vector<std::string> overruled;
   Requirements result = requirements_of(as_authored(pod, kinds, overruled), kinds);
-  if (!result.event.reason.empty()) return result;
+  if (result.event) return result;
   result.overruled = std::move(overruled);
   for (const std::string& gate : pod.scheduling_gates) {
     const auto rule = rule_in(gate);
@@ -238,7 +238,7 @@ Requirements requirements_under_rules(const Workload& pod, Kinds kinds) {
     if (const auto refusal = add_rule(gate, *rule, pod, kinds, result))
       return invalid(fmt::format("{}. {}", refusal->why, refusal->advice));
   }
-  if (auto event = other_gates_event(pod)) return {{}, std::move(*event), result.options};
+  if (auto event = other_gates_event(pod)) return {{}, std::move(event), result.options};
   sort_for_acquisition(result.all, pod);
   return result;
 }

@@ -289,11 +289,11 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
   core::describe_work(object, intent, requirement.work);
   if (requirement.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
   // The owner ties the claim to this UID. Otherwise it could count for a deleted primitive that had the same name.
-  if (kind.claim_owner == core::ClaimOwner::primitive && !requirement.primitive_uid.empty())
+  if (kind.claim_owner == core::ClaimOwner::primitive && requirement.primitive_uid)
     object["metadata"]["ownerReferences"][0] = {{"apiVersion", api_version},
                                                 {"kind", kind.names.kind},
                                                 {"name", requirement.primitive},
-                                                {"uid", requirement.primitive_uid}};
+                                                {"uid", *requirement.primitive_uid}};
   return kube::strict(kube::create(kind.claim_resource(), workload.name.ns, object));
 }
 

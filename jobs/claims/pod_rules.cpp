@@ -31,7 +31,7 @@ std::vector<std::string> decode_blocking_gates(std::string_view annotation) {
 
 std::optional<Requirements> requirements_of_idle_pod(const Workload& pod) {
   const auto invalid = [](std::string why) {
-    return Requirements{{}, {/*warning=*/true, invalid_request, std::move(why)}};
+    return Requirements{{}, core::PlanEvent{/*warning=*/true, invalid_request, std::move(why)}};
   };
   for (const std::string& gate : pod.scheduling_gates) {
     // If the gate lacks the word, find() returns npos, and the test is false.
@@ -42,14 +42,15 @@ std::optional<Requirements> requirements_of_idle_pod(const Workload& pod) {
   }
   if (pod.suspended) {
     if (!pod.has_annotation(stop_annotation)) return std::nullopt;
-    return Requirements{
-        {}, {/*warning=*/false, core::waiting_reason, fmt::format("the annotation {} stops it", stop_annotation)}};
+    return Requirements{{},
+                        core::PlanEvent{/*warning=*/false, core::waiting_reason,
+                                        fmt::format("the annotation {} stops it", stop_annotation)}};
   }
   // The Pod runs. Its options still matter, because they say when it releases its grants.
   const auto [options, error] = wait_options_of(pod);
   // A Pod that never had a gate may have copies of its workload's annotations.
-  const bool reports_error = !error.empty() && pod.has_annotation(opened_annotation);
-  Requirements requirements = reports_error ? invalid(error) : Requirements{};
+  const bool reports_error = error && pod.has_annotation(opened_annotation);
+  Requirements requirements = reports_error ? invalid(*error) : Requirements{};
   requirements.options = options;
   return requirements;
 }

@@ -41,12 +41,12 @@ constexpr const char* how_to_write_number = ": write a whole number from 1 to 21
 /// The requirements that have been read so far, and the first error, which is a message for users.
 struct ParseState {
   std::vector<Requirement> requirements;
-  std::string error;
+  std::optional<std::string> error;
   std::size_t of_labels = 0;  // how many requirements come from labels or scheduling gates; they are first
 
-  /// Keeps only the first error. An empty `why` changes nothing.
+  /// Keeps only the first error.
   void refuse(std::string why) {
-    if (error.empty()) error = std::move(why);
+    if (!error) error = std::move(why);
   }
   /// Returns whether a requirement names the same primitive.
   [[nodiscard]] bool has(const Requirement& requirement) const {
@@ -421,7 +421,7 @@ Result<std::vector<Requirement>> parse_requirement_list(std::span<const std::str
   ParseState state;
   for (auto& item : core::parse_claim_list(items, kinds))
     read_item(/*source=*/"", std::move(item), workload, kinds, state);
-  if (!state.error.empty()) return std::unexpected(Error{Errc::invalid, state.error});
+  if (state.error) return std::unexpected(Error{Errc::invalid, *state.error});
   return std::move(state.requirements);
 }
 
@@ -439,9 +439,10 @@ Requirements requirements_of(const Workload& workload, Kinds kinds) {
   if (auto idle = is_pod ? requirements_of_idle_pod(workload) : std::nullopt) return std::move(*idle);
   if (workload.has_annotation(stop_annotation) || workload.is_child()) return {};
   if (workload.too_large)
-    return {{}, {/*warning=*/true, invalid_request, *workload.too_large}, wait_options_of(workload).options};
+    return {
+        {}, core::PlanEvent{/*warning=*/true, invalid_request, *workload.too_large}, wait_options_of(workload).options};
   const bool has_label = is_pod || has_a_label(workload, kinds);
-  if (auto event = kueue_event(workload, has_label)) return {{}, std::move(*event)};
+  if (auto idle = requirements_left_to_kueue(workload, has_label)) return std::move(*idle);
   ParseState state;
   if (is_pod)
     read_gates(workload, kinds, state);
@@ -454,18 +455,18 @@ Requirements requirements_of(const Workload& workload, Kinds kinds) {
   if (const auto reason = find_reason_not_to_wait(workload); reason && !state.requirements.empty())
     state.refuse(*reason);
   const auto [options, error] = has_label ? wait_options_of(workload) : ParsedWaitOptions{};
-  state.refuse(error);
+  if (error) state.refuse(*error);
   if (is_pod) {
     if (const auto problem = find_pod_requirement_problem(workload, state.requirements, options))
       state.refuse(*problem);
   }
-  if (!state.error.empty()) return {{}, {/*warning=*/true, invalid_request, state.error}, options};
-  if (auto event = other_gates_event(workload)) return {{}, std::move(*event), options};
+  if (state.error) return {{}, core::PlanEvent{/*warning=*/true, invalid_request, *state.error}, options};
+  if (auto event = other_gates_event(workload)) return {{}, std::move(event), options};
   if (!state.requirements.empty() && !workload.wants_pods)
-    return {
-        {},
-        {/*warning=*/false, core::waiting_reason, "it runs no Pods, because its parallelism or its completions are 0"},
-        options};
+    return {{},
+            core::PlanEvent{/*warning=*/false, core::waiting_reason,
+                            "it runs no Pods, because its parallelism or its completions are 0"},
+            options};
   sort_for_acquisition(state.requirements, workload);
   Requirements result{std::move(state.requirements), {}, options};
   result.ignored = ignored_annotations(workload, kinds, result.all);

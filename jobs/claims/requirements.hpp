@@ -41,7 +41,7 @@ struct Requirement {
   bool is_irrevocable = false;             // the workload is a Pod, which Konductor cannot end
   std::optional<Imposition> imposed = {};  // absent: only the workload's author asks for it
   // The state of the primitive, if this controller watches it. Only WorkloadView::requirements_of() sets these fields.
-  std::string primitive_uid = {};  // empty: the primitive does not exist, or does not allow the workload's namespace
+  std::optional<std::string> primitive_uid = {};  // if the primitive exists, and allows the workload's namespace
   bool is_open = false;
   const WatchedPrimitive* watched = nullptr;  // valid until the view changes
   // WorkOrder::describe() sets these fields if has_ordered_work().
@@ -104,11 +104,13 @@ inline constexpr const char* kueue_comes_first =
 struct Requirements {
   /// In the order of acquisition: own primitives, others that grant nothing, then grants in one global order.
   std::vector<Requirement> all;
-  core::PlanEvent event = {};  // why `all` is empty; without a reason there is nothing to report
+  std::optional<core::PlanEvent> event = {};  // why `all` is empty, if users must be told
   WaitOptions options = {};
   std::vector<std::string> ignored = {};          // keys of the annotations that have no effect
   std::optional<std::string> nothing_taken = {};  // a warning: it only waits for a primitive that it should take
   std::vector<std::string> overruled = {};        // settings of the Pod's author that do not apply, because of a rule
+
+  [[nodiscard]] bool has_warning() const { return event && event->warning; }
 };
 
 /// `all` is empty if the workload names no primitive, is stopped, is started by another controller, or is invalid.

@@ -79,15 +79,15 @@ Result<kube::Duration> parse_pending_timeout(std::string_view text) {
 ParsedWaitOptions wait_options_of(const Workload& workload) {
   const auto read = workload.type->is_pod() ? read_pod_option : read_option;
   WaitOptions options;
-  std::string error;
+  std::optional<std::string> error;
   for (const auto& [key, value] : workload.annotations) {
     if (!key.starts_with(prefix)) continue;
     const std::string fix = read(workload, key, kube::in_lower_case(kube::trimmed(value)), options);
-    if (!fix.empty() && error.empty()) error = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), fix);
+    if (!fix.empty() && !error) error = fmt::format("annotation {} is {}: {}", key, kube::quoted(value), fix);
   }
   if (options.ready_timeout && !options.holds_until_ready) {
     options.ready_timeout.reset();
-    if (error.empty())
+    if (!error)
       error = fmt::format("annotation {} needs the annotation {}: Ready", ready_timeout_annotation, until_annotation);
   }
   return {options, std::move(error)};

@@ -34,8 +34,8 @@ struct WaitOptions {
 [[nodiscard]] Result<kube::Duration> parse_pending_timeout(std::string_view text);
 
 struct ParsedWaitOptions {
-  WaitOptions options;  // from the valid annotations, because a running Pod must still give its grant back
-  std::string error;    // about the first invalid annotation; a message for users
+  WaitOptions options;               // from the valid annotations, because a running Pod must still give its grant back
+  std::optional<std::string> error;  // about the first invalid annotation; a message for users
 };
 [[nodiscard]] ParsedWaitOptions wait_options_of(const Workload& workload);
 

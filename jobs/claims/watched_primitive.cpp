@@ -13,10 +13,12 @@
 namespace konductor::jobs {
 namespace {
 
-WatchedPrimitive::Condition true_condition(const nlohmann::json& object, std::string_view type) {
+std::optional<WatchedPrimitive::Condition> true_condition(const nlohmann::json& object, std::string_view type) {
   const auto* condition = kube::condition_of(object, type);
-  if (condition == nullptr || kube::text_at(*condition, "status") != "True") return {};
-  return {kube::text_at(*condition, "reason"), kube::text_at(*condition, "message")};
+  if (condition == nullptr || kube::text_at(*condition, "status") != "True") return std::nullopt;
+  const std::string& reason = kube::text_at(*condition, "reason");
+  if (reason.empty()) return std::nullopt;
+  return WatchedPrimitive::Condition{reason, kube::text_at(*condition, "message")};
 }
 
 void read_closing(const nlohmann::json& object, WatchedPrimitive& watched) {
@@ -24,7 +26,7 @@ void read_closing(const nlohmann::json& object, WatchedPrimitive& watched) {
   // The operator leaves the last phase in place if it cannot decide, as for an invalid spec.
   const auto* ready = kube::condition_of(object, "Ready");
   const bool is_unready = ready != nullptr && kube::text_at(*ready, "status") == "False";
-  if (is_unready && !state.stalled.reason.empty()) state.is_open = false;
+  if (is_unready && state.stalled) state.is_open = false;
   if (state.is_open) return;
   state.why_closed = watched.message;
   if (const auto until = kube::parse_rfc3339(kube::text_at(object, "status.until"))) state.opens_at = *until;

@@ -20,7 +20,7 @@ inline constexpr const char* spec_changes_annotation = "sync.konductor.io/job-sp
 /// also watches other primitives that grant. Those set only `uid`, `allowed`, `observed_generation` and
 /// `needs_renewals`.
 struct WatchedPrimitive {
-  /// A status condition of the primitive. Both fields are empty unless its status is True.
+  /// A condition of the primitive that has the status True, and a reason.
   struct Condition {
     std::string reason;
     std::string message;
@@ -35,10 +35,10 @@ struct WatchedPrimitive {
     bool is_stale = false;          // the operator has not reconciled its present spec
     std::int64_t served_round = 0;  // the last round that has opened; 0: none
     core::AllowedNamespaces allowed;
-    Condition stalled;   // nothing will change by itself
-    Condition missing;   // it waits for an object that does not exist
-    Condition outdated;  // it relies on an object that was replaced, or ended long ago
-    Condition guessed;   // an object counts as ready only by a guess
+    std::optional<Condition> stalled;   // nothing will change by itself
+    std::optional<Condition> missing;   // it waits for an object that does not exist
+    std::optional<Condition> outdated;  // it relies on an object that was replaced, or ended long ago
+    std::optional<Condition> guessed;   // an object counts as ready only by a guess
     std::int64_t observed_generation = 0;
     bool needs_renewals = false;  // its spec.lifetime is TTL
     // Only for a kind that `closes`, while the primitive is closed:

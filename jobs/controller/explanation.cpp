@@ -48,60 +48,65 @@ PlanEvent revocation_event(const Workload& workload, const ManagedClaim& claim) 
                       type.kind, type.kind, fix)};
 }
 
-PlanEvent on_running_without_claim(const Workload& workload, const Claims& claims, const Requirements& requirements) {
-  if (!claims.empty() || requirements.all.empty()) return {};
+std::optional<PlanEvent> on_running_without_claim(const Workload& workload, const Claims& claims,
+                                                  const Requirements& requirements) {
+  if (!claims.empty() || requirements.all.empty()) return std::nullopt;
   const auto& type = *workload.type;
   const auto fix = fmt::format("Create such {}s with {}: {}", type.kind, type.hold.path, to_string(type.hold.value));
   const auto held = std::ranges::find_if(requirements.all, &Requirement::is_held);
   if (held == requirements.all.end()) {
-    if (workload.has_annotation(started_annotation)) return {};
-    return {/*warning=*/true, started_without_waiting_reason,
-            fmt::format("the {} is running, and has not waited. {}", type.kind, fix)};
+    if (workload.has_annotation(started_annotation)) return std::nullopt;
+    return PlanEvent{/*warning=*/true, started_without_waiting_reason,
+                     fmt::format("the {} is running, and has not waited. {}", type.kind, fix)};
   }
   // A waiting workload also gets the started_annotation when it gives a claim back, so that alone proves no start.
   const bool has_waited = workload.has_annotation(started_annotation) && !workload.has_annotation(waiting_annotation);
   const std::string advice =
       has_waited ? "The claim that it was started with is gone, so it counts against no limit" : fix;
-  return {/*warning=*/true, started_without_prefix + held->kind->claim.kind,
-          fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held), advice)};
+  return PlanEvent{/*warning=*/true, started_without_prefix + held->kind->claim.kind,
+                   fmt::format("the {} is running without a claim on {}. {}", type.kind, to_string(*held), advice)};
 }
 
-PlanEvent on_running(const Workload& workload, const Claims& claims, const Requirements& requirements) {
+std::optional<PlanEvent> on_running(const Workload& workload, const Claims& claims, const Requirements& requirements) {
   if (!was_started_with_any(workload, claims)) return on_running_without_claim(workload, claims, requirements);
   const auto& type = *workload.type;
   if (const auto asked = std::ranges::find_if(claims, is_asked_to_leave); asked != claims.end())
     return revocation_event(workload, *asked);
   if (workload.replaces_terminating && !requirements.options.keeps_replacement_policy && held_grant(claims) != nullptr)
-    return {
+    return PlanEvent{
         /*warning=*/true, replacement_policy_changed_reason,
         fmt::format("somebody has changed spec.podReplacementPolicy of the running Job to TerminatingOrFailed. After "
                     "an eviction, two Pods could work under one claim on {}. Set the field to Failed, also in your "
                     "manifest, or accept that risk with the annotation {}: TerminatingOrFailed",
                     primitive_of(*held_grant(claims)), replacement_annotation)};
   if (workload.is_managed_by_kueue() && workload.has_annotation(stop_annotation))
-    return {/*warning=*/true, annotation_ignored_reason,
-            fmt::format("{} has no effect, because Kueue starts and stops this {}. Delete it to give up its place",
-                        stop_annotation, type.kind)};
+    return PlanEvent{
+        /*warning=*/true, annotation_ignored_reason,
+        fmt::format("{} has no effect, because Kueue starts and stops this {}. Delete it to give up its place",
+                    stop_annotation, type.kind)};
   const auto holds = std::ranges::find_if(claims, &ManagedClaim::holds);
   const bool is_paused = workload.has_suspend_value && !workload.is_managed_by_kueue();
   if (is_paused && holds != claims.end())
-    return {/*warning=*/false, paused_reason,
-            fmt::format("the {} is suspended, and keeps {}. Resume it, or give up its place with the annotation {}",
-                        type.kind, primitive_of(*holds), stop_annotation)};
+    return PlanEvent{
+        /*warning=*/false, paused_reason,
+        fmt::format("the {} is suspended, and keeps {}. Resume it, or give up its place with the annotation {}",
+                    type.kind, primitive_of(*holds), stop_annotation)};
   for (const auto& claim : claims) {
     if (std::ranges::any_of(requirements.all, [&](const auto& wanted) { return is_for(claim, wanted); })) continue;
-    return {/*warning=*/true, request_changed_reason,
-            fmt::format("the {} keeps {} until it ends. Its new labels and annotations apply only if it is suspended "
-                        "and started again",
-                        type.kind, primitive_of(claim))};
+    return PlanEvent{
+        /*warning=*/true, request_changed_reason,
+        fmt::format("the {} keeps {} until it ends. Its new labels and annotations apply only if it is suspended "
+                    "and started again",
+                    type.kind, primitive_of(claim))};
   }
-  return {};
+  return std::nullopt;
 }
 
 Explanation on_no_operator(const Requirement& requirement) {
   return {{},
-          {/*warning=*/true, core::no_operator_reason,
-           fmt::format("no operator has answered for {}: check that the operator is running", to_string(requirement))}};
+          PlanEvent{/*warning=*/true, core::no_operator_reason,
+                    fmt::format("no operator has answered for {}: check that the operator is running",
+                                to_string(requirement))}};
 }
 
 /// A primitive in another namespace may exist, but not allow this namespace.
@@ -109,9 +114,10 @@ Explanation on_absent(const Workload& workload, const Requirement& requirement) 
   if (requirement.is_own()) return {};  // it is being created
   const std::string fact = "there is no " + to_string(requirement);
   if (requirement.ns.empty())
-    return {{/*warning=*/false, core::waiting_reason, fact}, {/*warning=*/true, core::not_found_reason, fact}};
-  return {{/*warning=*/true, core::not_available,
-           fmt::format("{} {}", to_string(requirement), core::unavailable_to(workload.name.ns))}};
+    return {PlanEvent{/*warning=*/false, core::waiting_reason, fact},
+            PlanEvent{/*warning=*/true, core::not_found_reason, fact}};
+  return {PlanEvent{/*warning=*/true, core::not_available,
+                    fmt::format("{} {}", to_string(requirement), core::unavailable_to(workload.name.ns))}};
 }
 
 Explanation on_claim(const Requirement& requirement, const ManagedClaim& managed) {
@@ -120,13 +126,13 @@ Explanation on_claim(const Requirement& requirement, const ManagedClaim& managed
   if (claim.status.reason.empty()) return {};
   const bool warns_at_once = is_terminal(claim.status.phase) || claim.status.reason == core::exceeds_limit ||
                              claim.status.reason == core::order_unknown || claim.status.reason == core::unknown_field;
-  if (warns_at_once) return {{/*warning=*/true, claim.status.reason, describe_claim(managed)}};
+  if (warns_at_once) return {PlanEvent{/*warning=*/true, claim.status.reason, describe_claim(managed)}};
   const PlanEvent waits{/*warning=*/false, core::waiting_reason, describe_claim(managed)};
   // The primitive may be about to be created or shared. So these reasons become Warnings only if they last.
   if (claim.status.reason == core::not_available)
-    return {waits, {/*warning=*/true, claim.status.reason, waits.message}};
+    return {waits, PlanEvent{/*warning=*/true, claim.status.reason, waits.message}};
   if (claim.status.reason.ends_with(core::not_found_suffix))
-    return {waits, {/*warning=*/true, core::not_found_reason, waits.message}};
+    return {waits, PlanEvent{/*warning=*/true, core::not_found_reason, waits.message}};
   return {waits};
 }
 
@@ -143,7 +149,6 @@ PlanEvent on_closed(const Requirement& requirement) {
 }
 
 PlanEvent on_condition(const Requirement& requirement, const WatchedPrimitive::Condition& condition) {
-  if (condition.reason.empty()) return {};
   return {/*warning=*/true, condition.reason, fmt::format("{}: {}", to_string(requirement), condition.message)};
 }
 
@@ -158,25 +163,25 @@ Explanation on_watched(const Workload& workload, const Requirement& requirement,
   const auto& state = requirement.watched->state;
   if (state.is_stale) return on_no_operator(requirement);
   if (requirement.is_open) return {};
-  if (!state.stalled.reason.empty())
-    return {.event = on_condition(requirement, state.stalled), .cause = state.stalled.message};
+  if (state.stalled) return {.event = on_condition(requirement, *state.stalled), .cause = state.stalled->message};
   const auto& message = requirement.watched->message;
-  return {.event = on_closed(requirement),
-          .late_warning = on_condition(requirement, state.missing),
-          .progress = message.empty() ? "" : ": " + message,
-          .requirement = &requirement,
-          .cause = state.missing.message};
+  Explanation explanation{
+      .event = on_closed(requirement), .progress = message.empty() ? "" : ": " + message, .requirement = &requirement};
+  if (state.missing) {
+    explanation.late_warning = on_condition(requirement, *state.missing);
+    explanation.cause = state.missing->message;
+  }
+  return explanation;
 }
 
 Explanation on_closed_to_claims(const Workload& workload, const Requirement& requirement, kube::WallTime now) {
   if (!requirement.is_current()) return on_absent(workload, requirement);
   const auto& state = requirement.watched->state;
   if (state.is_stale) return on_no_operator(requirement);
-  if (!state.stalled.reason.empty())
-    return {.event = on_condition(requirement, state.stalled), .cause = state.stalled.message};
+  if (state.stalled) return {.event = on_condition(requirement, *state.stalled), .cause = state.stalled->message};
   Explanation explanation{on_closed(requirement)};
   if (!state.why_closed.empty())
-    explanation.event.message = fmt::format("{}: {}", to_string(requirement), state.why_closed);
+    explanation.event->message = fmt::format("{}: {}", to_string(requirement), state.why_closed);
   if (!state.opens_at) return explanation;
   // The workload has no claim that could go unanswered. So only the time shows that no operator opens the primitive.
   if (now < *state.opens_at) {
@@ -197,9 +202,9 @@ bool is_worth_reporting(const ManagedClaim& managed) {
 
 Explanation about(const Requirement* requirement, Explanation explanation) {
   explanation.requirement = requirement;
-  for (PlanEvent* event : {&explanation.event, &explanation.late_warning})
-    if (requirement->imposed && !event->reason.empty())
-      event->message.insert(0, to_string(*requirement->imposed) + ": ");
+  for (auto* event : {&explanation.event, &explanation.late_warning})
+    if (requirement->imposed && event->has_value())
+      (*event)->message.insert(0, to_string(*requirement->imposed) + ": ");
   return explanation;
 }
 
@@ -215,7 +220,7 @@ Explanation on_closed_requirements(const Workload& workload, const Claims& claim
     } else if (requirement.kind->mode != core::Mode::granted && !is_met(requirement, claims)) {
       explanation = on_watched(workload, requirement, claim_for(requirement, claims));
     }
-    if (explanation.event.warning || explanation.late_warning.warning) return about(&requirement, explanation);
+    if (explanation.is_warning() || explanation.late_warning) return about(&requirement, explanation);
     if (requirement.is_closed() && !first) first = about(&requirement, explanation);
   }
   return first.value_or(Explanation{});
@@ -235,8 +240,9 @@ Explanation on_waiting(const Workload& workload, const Claims& claims, const Req
     grants.push_back(to_string(requirement));
   }
   if (is_first || std::ranges::any_of(claims, &ManagedClaim::holds)) return {};
-  return {{/*warning=*/false, core::waiting_reason,
-           fmt::format("it waits behind other {}s that need {}", workload.type->noun(), fmt::join(grants, " and "))}};
+  return {PlanEvent{
+      /*warning=*/false, core::waiting_reason,
+      fmt::format("it waits behind other {}s that need {}", workload.type->noun(), fmt::join(grants, " and "))}};
 }
 
 /// Konductor only lets Kueue queue the workload, and cannot take that back when the primitive closes.
@@ -256,9 +262,10 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
   if (workload.is_over() || workload.is_cancelled || workload.must_suspend_again()) return {};
   // This controller can mark only a batch/v1 Job as complete.
   if (const auto* done = done_claim(claims, requirements); done != nullptr && workload.suspended) {
-    if (workload.type->is_batch_job()) return {{/*warning=*/false, core::done_already, describe_claim(*done)}};
-    return {{/*warning=*/true, core::done_already,
-             fmt::format("{}. This {} is not started: delete it", describe_claim(*done), workload.type->kind)}};
+    if (workload.type->is_batch_job()) return {PlanEvent{/*warning=*/false, core::done_already, describe_claim(*done)}};
+    return {
+        PlanEvent{/*warning=*/true, core::done_already,
+                  fmt::format("{}. This {} is not started: delete it", describe_claim(*done), workload.type->kind)}};
   }
   if (const auto failure = failure_of(workload, claims, requirements, context)) {
     const Requirement* failed = failure->requirement;
@@ -267,10 +274,9 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
   }
   if (!workload.suspended && workload.type->is_pod()) {
     const auto event = event_of_running_pod(workload, claims, requirements.options, context);
-    return {event.reason.empty() ? requirements.event : event, lost_claim_event(workload, claims)};
+    return {event ? event : requirements.event, lost_claim_event(workload, claims)};
   }
-  if (!requirements.event.reason.empty())
-    return {workload.suspended || requirements.event.warning ? requirements.event : PlanEvent{}};
+  if (requirements.event) return {workload.suspended || requirements.has_warning() ? requirements.event : std::nullopt};
   if (!workload.suspended) return {on_running(workload, claims, requirements)};
   // The workload is suspended, and still has a claim that it has used or given back. That claim is released first.
   if (was_started_with_any(workload, claims)) return {};
@@ -302,7 +308,7 @@ std::vector<PlanEvent> warnings_about(const Workload& workload, const Requiremen
   for (const auto& requirement : requirements.all) {
     if (!requirement.is_current()) continue;
     for (const auto* condition : {&requirement.watched->state.outdated, &requirement.watched->state.guessed})
-      if (!condition->reason.empty()) warnings.push_back(on_condition(requirement, *condition));
+      if (condition->has_value()) warnings.push_back(on_condition(requirement, **condition));
   }
   return warnings;
 }

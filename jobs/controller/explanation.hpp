@@ -7,18 +7,22 @@
 #include "jobs/controller/next_step.hpp"
 
 #include <optional>
+#include <string_view>
 #include <vector>
 
 namespace konductor::jobs {
 
-/// Tells users why a workload waits, or what is wrong. An Event with an empty reason is not published.
+/// Tells users why a workload waits, or what is wrong.
 struct Explanation {
-  core::PlanEvent event = {};
-  core::PlanEvent late_warning = {};         // replaces `event` after MachineSettings::warn_after
-  std::string progress = {};                 // appended to the message; it may change without a new Event
-  const Requirement* requirement = nullptr;  // the unmet requirement; points into the Requirements
-  std::string cause = {};                    // the primitive's own message, by which metrics group blocked workloads
+  std::optional<core::PlanEvent> event = {};
+  std::optional<core::PlanEvent> late_warning = {};  // replaces `event` after MachineSettings::warn_after
+  std::string progress = {};                         // appended to the message; it may change without a new Event
+  const Requirement* requirement = nullptr;          // the unmet requirement; points into the Requirements
+  std::string cause = {};  // the primitive's own message, by which metrics group blocked workloads
   std::optional<kube::WallTime> changes_at = {};  // when the explanation changes without any event
+
+  [[nodiscard]] bool is_warning() const { return event && event->warning; }
+  [[nodiscard]] bool has_reason(std::string_view reason) const { return event && event->reason == reason; }
 };
 
 /// Explains the workload's state. The same state always gives the same message, so that each is published once.

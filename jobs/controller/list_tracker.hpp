@@ -18,7 +18,7 @@ class ListTracker {
   bool on_event(const kube::ViewEvent& event) {
     using Kind = kube::ViewEvent::Kind;
     if (event.kind == Kind::begin) ++number_;
-    error_ = event.kind == Kind::failed ? event.message : "";
+    error_ = event.kind == Kind::failed ? std::optional(event.message) : std::nullopt;
     // Without its CRD a type has no objects.
     const bool no_such_type = event.kind == Kind::failed && event.code == Errc::not_installed;
     if (no_such_type) ++number_;
@@ -28,7 +28,7 @@ class ListTracker {
     return complete;
   }
 
-  [[nodiscard]] const std::string& error() const { return error_; }  // empty while the list and the watch work
+  [[nodiscard]] const std::optional<std::string>& error() const { return error_; }  // why the list or the watch fails
   void skip_initial_list() { synced_ = true; }  // makes synced() true, although no list has completed
 
   [[nodiscard]] std::uint64_t number() const { return number_; }
@@ -45,7 +45,7 @@ class ListTracker {
   std::uint64_t number_ = 0;
   std::optional<std::uint64_t> version_;  // resourceVersion of the last complete list
   bool synced_ = false;
-  std::string error_;
+  std::optional<std::string> error_;
 };
 
 }  // namespace konductor::jobs

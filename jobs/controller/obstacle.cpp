@@ -40,24 +40,25 @@ std::optional<Obstacle> obstacle_of(const Workload& workload, const Explanation&
   if (!cycle.empty())
     return Obstacle{Obstacle::deadlock, core::deadlock_reason, workload.type->kind, {ns, std::ranges::min(cycle)}};
   // A missing primitive counts before its warning is due. Otherwise deleting it would resolve the alert for a while.
-  const bool is_missing = explanation.late_warning.reason == core::not_found_reason;
-  const core::PlanEvent& event = is_missing ? explanation.late_warning : explanation.event;
+  const bool is_missing = explanation.late_warning && explanation.late_warning->reason == core::not_found_reason;
+  const auto& event = is_missing ? explanation.late_warning : explanation.event;
+  const bool is_warning = event && event->warning;
   const Requirement* unmet = explanation.requirement;
   // Each own primitive has another name. So such obstacles are compared by `detail`, and name no object.
   const bool is_own = unmet != nullptr && unmet->is_own();
-  if (!event.warning && is_own) {
+  if (!is_warning && is_own) {
     return Obstacle{.cause = Obstacle::closed, .object = {ns, {}}, .detail = fingerprint(unmet->items_text())};
   }
   // order_unknown is a Warning, but says only that nobody knows which of two workloads is newer.
-  if (!event.warning || event.reason == core::order_unknown) return std::nullopt;  // the workload starts by itself
+  if (!is_warning || event->reason == core::order_unknown) return std::nullopt;  // the workload starts by itself
 
-  const std::string_view cause = event.reason == dependency_failed ? Obstacle::failed : Obstacle::other;
-  Obstacle obstacle{.cause = cause, .reason = event.reason, .object = {ns, {}}};
+  const std::string_view cause = event->reason == dependency_failed ? Obstacle::failed : Obstacle::other;
+  Obstacle obstacle{.cause = cause, .reason = event->reason, .object = {ns, {}}};
   if (unmet == nullptr || is_own) {
-    obstacle.detail = fingerprint(is_own ? explanation.cause : event.message);
+    obstacle.detail = fingerprint(is_own ? explanation.cause : event->message);
     return obstacle;
   }
-  if (event.reason == core::not_found_reason) obstacle.cause = Obstacle::not_found;
+  if (event->reason == core::not_found_reason) obstacle.cause = Obstacle::not_found;
   obstacle.kind = unmet->kind->names.kind + (unmet->kind->yields_name ? "." + unmet->kind->group : "");
   obstacle.object = {unmet->namespace_for(workload), unmet->primitive};
   return obstacle;

@@ -42,20 +42,20 @@ std::string position_clause(const WorkloadView& view, const KnownWorkload& known
   return fmt::format("; {} {}s wait before it", ahead, noun);
 }
 
-std::string annotation_text(const PlanEvent& event) {
-  return event.reason.empty() ? "" : event.reason + ": " + kube::one_line(event.message);
+std::string annotation_text(const std::optional<PlanEvent>& event) {
+  return event ? event->reason + ": " + kube::one_line(event->message) : "";
 }
 
 }  // namespace
 
-PlanEvent Reporter::report(const Workload& workload, const Requirements& requirements, Explanation explanation,
-                           kube::Now now) {
+std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requirements& requirements,
+                                          Explanation explanation, kube::Now now) {
   const std::string key = workload.key();
   if (workload.suspended && !workload.is_over())
     for (const auto& warning : warnings_about(workload, requirements)) publish(key, warning, now);
 
   // A dependency cycle is reported only if nothing else is wrong.
-  const auto cycle = explanation.event.warning ? std::vector<std::string>{} : parts_.view.cycle_of(workload);
+  const auto cycle = explanation.is_warning() ? std::vector<std::string>{} : parts_.view.cycle_of(workload);
   update_cycle(key, cycle);
   if (!cycle.empty()) {
     workloads_[key].obstacle = obstacle_of(workload, explanation, cycle);
@@ -67,10 +67,11 @@ PlanEvent Reporter::report(const Workload& workload, const Requirements& require
   if (explanation.changes_at)
     parts_.due.add(key, now.mono + std::min<kube::Duration>(*explanation.changes_at - now.server, max_timer));
   promote_late_warning(workload, explanation, now.mono);
-  const PlanEvent& event = explanation.event;
   // A waiting workload briefly has no reason between two reasons. Keep its obstacle, so that no alert resolves.
-  const bool is_between_reasons = event.reason.empty() && !requirements.all.empty() && workload.suspended;
+  const bool is_between_reasons = !explanation.event && !requirements.all.empty() && workload.suspended;
   if (!is_between_reasons) workloads_[key].obstacle = obstacle_of(workload, explanation);
+  if (!explanation.event) return std::nullopt;
+  const PlanEvent& event = *explanation.event;
   // The annotation shows that this wait has been reported. A new leader must not repeat the Event of every workload.
   if (!event.warning && workload.annotation(waiting_annotation) == annotation_text(event)) return event;
   const bool is_published = publish(key, event, now, explanation.progress);
@@ -92,7 +93,7 @@ void Reporter::promote_late_warning(const Workload& workload, Explanation& expla
   // A running Pod no longer names its kinds. So its claim counts as lost only when the claims of all kinds are listed.
   if (!workload.suspended && !parts_.view.synced())
     return parts_.due.add(workload.key(), now + parts_.settings.warn_after);
-  explanation.event = std::exchange(explanation.late_warning, {});
+  explanation.event = std::exchange(explanation.late_warning, std::nullopt);
   explanation.progress.clear();
 }
 
@@ -100,7 +101,7 @@ void Reporter::promote_late_warning(const Workload& workload, Explanation& expla
 void Reporter::report_refusal(const Workload& workload, const PlanEvent& refusal, kube::Now now) {
   PerWorkload& state = workloads_[workload.key()];
   // Leave out the message, which names the workload. So all refused workloads of a namespace share one cause.
-  state.obstacle = obstacle_of(workload, {{/*warning=*/true, refusal.reason, {}}});
+  state.obstacle = obstacle_of(workload, {PlanEvent{/*warning=*/true, refusal.reason, {}}});
   if (workload.annotation(waiting_annotation) == annotation_text(refusal)) return;
   // The Event is repeated soon if the workload or the message has changed, and otherwise only before it expires.
   std::string version = workload.resource_version + refusal.message;
@@ -157,7 +158,7 @@ std::optional<Obstacle> Reporter::obstacle(const std::string& key) const {
 
 bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now now, const std::string& progress) {
   const auto* known = parts_.view.find(key);
-  if (event.reason.empty() || known == nullptr || !known->workload) return false;
+  if (known == nullptr || !known->workload) return false;
   auto& published = workloads_[key].published;
   const Workload& workload = *known->workload;
   if (published.contains(hash_of(event))) return false;
@@ -178,7 +179,7 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   return true;
 }
 
-bool Reporter::annotate(const Workload& workload, const PlanEvent& reason, kube::Now now) {
+bool Reporter::annotate(const Workload& workload, const std::optional<PlanEvent>& reason, kube::Now now) {
   if (workload.type->is_pod() && !workload.suspended) return false;  // the admission policy would refuse it
   const std::string text = workload.is_waiting() ? annotation_text(reason) : "";
   if (workload.is_over() || workload.is_cancelled || workload.annotation(waiting_annotation) == text) return false;
@@ -188,7 +189,7 @@ bool Reporter::annotate(const Workload& workload, const PlanEvent& reason, kube:
     return false;
   }
   // A second leader may not know of the refusal. The pause keeps the two from overwriting each other in a loop.
-  const bool is_refusal = reason.reason == start_refused;
+  const bool is_refusal = reason && reason->reason == start_refused;
   if (is_refusal && now.mono < workloads_[key].refusal_annotated + refusal_pause) return false;
   Call call = patch_call(parts_.view, workload, [this, is_refusal, key](kube::Now then) {
     if (is_refusal) workloads_[key].refusal_annotated = then.mono;

@@ -27,14 +27,14 @@ class Reporter {
   explicit Reporter(const MachineParts& parts) : parts_(parts) {}
 
   /// Publishes the Events about this state of the workload. Returns the reason why it waits.
-  core::PlanEvent report(const Workload& workload, const Requirements& requirements, Explanation explanation,
-                         kube::Now now);
+  std::optional<core::PlanEvent> report(const Workload& workload, const Requirements& requirements,
+                                        Explanation explanation, kube::Now now);
   /// Replaces report() for a workload whose start the API server refuses.
   void report_refusal(const Workload& workload, const core::PlanEvent& refusal, kube::Now now);
   /// Publishes an Event, unless it was published before or exceeds a rate limit. Returns whether it did.
   bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
-  /// Writes the reason into the waiting_annotation, or removes the annotation. Returns whether it sent a request.
-  bool annotate(const Workload& workload, const core::PlanEvent& reason, kube::Now now);
+  /// Writes the reason into the waiting_annotation, or removes that without a reason. Returns whether it sent a patch.
+  bool annotate(const Workload& workload, const std::optional<core::PlanEvent>& reason, kube::Now now);
 
   void log_warning(std::string text) { log_.push_back({.is_warning = true, .text = std::move(text)}); }
   std::vector<LogLine> take_log() { return std::exchange(log_, {}); }

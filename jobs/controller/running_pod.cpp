@@ -47,40 +47,44 @@ Step step_of_running_pod(const Workload& pod, const Claims& claims, const WaitOp
   return nothing_to_do;
 }
 
-core::PlanEvent event_of_running_pod(const Workload& pod, const Claims& claims, const WaitOptions& options,
-                                     const StepContext& context) {
+std::optional<core::PlanEvent> event_of_running_pod(const Workload& pod, const Claims& claims,
+                                                    const WaitOptions& options, const StepContext& context) {
   for (const auto& managed : claims) {
     if (const auto deadline = ready_deadline(pod, managed, options); deadline && context.now >= *deadline)
-      return {/*warning=*/true, ready_timed_out_reason,
-              fmt::format(
-                  "the Pod is not ready after its ready-timeout of {}. It continues, and no longer counts against {}",
-                  kube::to_string(managed.options_in_force(options).ready_timeout.value_or(kube::Duration{0})),
-                  primitive_of(managed))};
+      return core::PlanEvent{
+          /*warning=*/true, ready_timed_out_reason,
+          fmt::format(
+              "the Pod is not ready after its ready-timeout of {}. It continues, and no longer counts against {}",
+              kube::to_string(managed.options_in_force(options).ready_timeout.value_or(kube::Duration{0})),
+              primitive_of(managed))};
     if (managed.claim.status.phase == core::Phase::revoking)
-      return {
+      return core::PlanEvent{
           /*warning=*/true, core::revocation_ignored_reason,
           fmt::format("{} asks the Pod to leave, but Konductor cannot end a Pod. Delete the Pod, or wait for its end",
                       primitive_of(managed))};
   }
   if (pod.has_annotation(stop_annotation))
-    return {/*warning=*/true, annotation_ignored_reason,
-            fmt::format("{} has no effect on a Pod whose gates are open. Delete the Pod to give up its place",
-                        stop_annotation)};
-  if (!has_skipped_gates(pod, claims, context.gates)) return {};
-  return {/*warning=*/true, started_without_waiting_reason,
-          "somebody else has removed the Pod's scheduling gates, so it may exceed a limit. Delete the Pod if that does "
-          "harm"};
+    return core::PlanEvent{
+        /*warning=*/true, annotation_ignored_reason,
+        fmt::format("{} has no effect on a Pod whose gates are open. Delete the Pod to give up its place",
+                    stop_annotation)};
+  if (!has_skipped_gates(pod, claims, context.gates)) return std::nullopt;
+  return core::PlanEvent{
+      /*warning=*/true, started_without_waiting_reason,
+      "somebody else has removed the Pod's scheduling gates, so it may exceed a limit. Delete the Pod if that does "
+      "harm"};
 }
 
-core::PlanEvent lost_claim_event(const Workload& pod, const Claims& claims) {
+std::optional<core::PlanEvent> lost_claim_event(const Workload& pod, const Claims& claims) {
   const auto has_granted_claim = [&claims](const std::string& uid) {
     return std::ranges::any_of(
         claims, [&](const auto& managed) { return managed.holds() && managed.claim.metadata.uid == uid; });
   };
-  if (std::ranges::all_of(uids_to_hold(pod), has_granted_claim)) return {};
-  return {/*warning=*/true, core::runs_without_claim_reason,
-          "a limit does not count this Pod: its claim was deleted, or the Pod is a copy, as from a backup. Delete the "
-          "Pod if that does harm"};
+  if (std::ranges::all_of(uids_to_hold(pod), has_granted_claim)) return std::nullopt;
+  return core::PlanEvent{
+      /*warning=*/true, core::runs_without_claim_reason,
+      "a limit does not count this Pod: its claim was deleted, or the Pod is a copy, as from a backup. Delete the "
+      "Pod if that does harm"};
 }
 
 }  // namespace konductor::jobs

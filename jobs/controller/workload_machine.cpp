@@ -74,7 +74,8 @@ std::vector<BlockedWorkloads> WorkloadMachine::blocked_workloads() const {
     if (auto refusal = starts_.refusal(key)) waiting.back().refusal = std::move(refusal->message);
     // Leave out the message, which names the workload. So all workloads that lack a permission share one cause.
     if (const auto failed = step_errors_.find(key); failed != step_errors_.end())
-      waiting.back().obstacle = obstacle_of(*known.workload, {{/*warning=*/true, failed->second.reason.reason, {}}});
+      waiting.back().obstacle =
+          obstacle_of(*known.workload, {core::PlanEvent{/*warning=*/true, failed->second.reason.reason, {}}});
   }
   return by_root_cause(waiting);
 }
@@ -108,10 +109,10 @@ void WorkloadMachine::reconcile(const std::string& key, Now now) {
   const auto unlisted = may_ask ? view_.unsynced(*known->workload, requirements.all) : WorkloadView::Unsynced{};
   if (unlisted.kind == nullptr) {
     take_step(key, *known, requirements, now);
-  } else if (!unlisted.error.empty() && known->workload->suspended) {
+  } else if (unlisted.error && known->workload->suspended) {
     const core::PlanEvent reason{
         /*warning=*/false, core::waiting_reason,
-        fmt::format("konductor {} cannot serve it: {}", known->workload->type->program(), unlisted.error)};
+        fmt::format("konductor {} cannot serve it: {}", known->workload->type->program(), *unlisted.error)};
     reporter_.publish(key, reason, now);
     reporter_.annotate(*known->workload, reason, now);
   }
@@ -149,10 +150,10 @@ void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& kno
   const auto admitted = starts_.admit(key, known, requirements, wanted, now);
   if (!admitted) return;  // a dry run was sent, and its response queues the workload again
   const Step& step = *admitted;
-  const auto reason = workload == nullptr ? core::PlanEvent{} : report(known, requirements, context, now);
+  const auto reason = workload == nullptr ? std::nullopt : report(known, requirements, context, now);
   if (step.kind == Step::Kind::remove) {
     // Write the warning to the annotation first, so that it outlasts the denied claim.
-    if (workload != nullptr && reason.warning && reporter_.annotate(*workload, reason, now)) return;
+    if (workload != nullptr && reason && reason->warning && reporter_.annotate(*workload, reason, now)) return;
     if (termination_.confirm_end(known, *step.claim, now)) claims_.release(*step.claim, step.outcome);
     return;
   }
@@ -182,16 +183,15 @@ void WorkloadMachine::take_step(const std::string& key, const KnownWorkload& kno
         return writer_.fail_pending(*workload, *timeout, now);
       if (outbox_.is_busy(key)) return;
       // A waiting workload briefly has no reason between two reasons. Keep the last annotation meanwhile.
-      if (!reason.reason.empty() || requirements.all.empty() || !workload->suspended)
-        reporter_.annotate(*workload, reason, now);
+      if (reason || requirements.all.empty() || !workload->suspended) reporter_.annotate(*workload, reason, now);
       return;
     case Step::Kind::remove: return;
   }
 }
 
 /// Returns why the workload waits, or why it ends.
-core::PlanEvent WorkloadMachine::report(const KnownWorkload& known, const Requirements& requirements,
-                                        const StepContext& context, Now now) {
+std::optional<core::PlanEvent> WorkloadMachine::report(const KnownWorkload& known, const Requirements& requirements,
+                                                       const StepContext& context, Now now) {
   const Workload& workload = *known.workload;
   if (const auto deadline = deadline_of(workload, requirements); deadline && now.server < *deadline)
     due_.add(workload.key(), now.mono + (*deadline - now.server));
@@ -204,18 +204,18 @@ core::PlanEvent WorkloadMachine::report(const KnownWorkload& known, const Requir
   if (const auto outage = starts_.outage(workload.key())) reporter_.publish(workload.key(), *outage, now);
   auto explanation = explain(workload, known.claims, requirements, context);
   const auto refusal = starts_.refusal(workload.key());
-  const bool is_timed_out = explanation.event.reason == wait_timed_out;
+  const bool is_timed_out = explanation.has_reason(wait_timed_out);
   // A refused start replaces the normal explanation, unless that explanation is a Warning or says that the work is done
   // already. If the wait has timed out, the Warning about the timeout quotes the refusal.
   const bool outranks_refusal =
-      (explanation.event.warning && !is_timed_out) || explanation.event.reason == core::done_already;
+      (explanation.is_warning() && !is_timed_out) || explanation.has_reason(core::done_already);
   if (!refusal || outranks_refusal) return reporter_.report(workload, requirements, std::move(explanation), now);
   step_errors_.erase(workload.key());
   reporter_.report_refusal(workload, *refusal, now);
-  if (!is_timed_out) return *refusal;
-  explanation.event.message += ": " + refusal->message;
-  reporter_.publish(workload.key(), explanation.event, now);
-  return workload.type->can_be_failed() ? explanation.event : *refusal;
+  if (!is_timed_out) return refusal;
+  explanation.event->message += ": " + refusal->message;
+  reporter_.publish(workload.key(), *explanation.event, now);
+  return workload.type->can_be_failed() ? explanation.event : refusal;
 }
 
 void WorkloadMachine::forget(const std::string& key) {

@@ -63,8 +63,8 @@ class WorkloadMachine {
   void reconcile(const std::string& key, kube::Now now);
   bool apply_back_off(const std::string& key, const KnownWorkload& known, kube::Now now);
   void take_step(const std::string& key, const KnownWorkload& known, const Requirements& requirements, kube::Now now);
-  core::PlanEvent report(const KnownWorkload& known, const Requirements& requirements, const StepContext& context,
-                         kube::Now now);
+  std::optional<core::PlanEvent> report(const KnownWorkload& known, const Requirements& requirements,
+                                        const StepContext& context, kube::Now now);
   void on_failure(const Call& call, const Error& error, kube::Now now);
   void forget(const std::string& key);
 

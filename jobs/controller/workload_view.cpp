@@ -102,8 +102,7 @@ Keys WorkloadView::on_workload(const ViewEvent& event, std::size_t type) {
   // somebody else has removed a gate that an administrator's rule gave it, so that it can get Warnings.
   const bool was_gated =
       workload_type.is_pod() && (workload->has_annotation(opened_annotation) || has_skipped_rule(*workload));
-  const bool asks =
-      !workload->is_over() && (!requirements.all.empty() || !requirements.event.reason.empty() || was_gated);
+  const bool asks = !workload->is_over() && (!requirements.all.empty() || requirements.event || was_gated);
   if (!is_known && !workload->must_suspend_again() && !asks) return changed;
   store(std::move(*workload), tracker.number());
   changed.push_back(key);
@@ -169,7 +168,7 @@ Keys WorkloadView::on_primitive(std::size_t kind, const ViewEvent& event) {
 
 Keys WorkloadView::on_namespace(const ViewEvent& event) {
   const auto changed = namespaces_.on_event(event);
-  if (!namespaces_.refusal().empty()) return waiting_workloads();  // so that they report the error
+  if (namespaces_.refusal()) return waiting_workloads();  // so that they report the error
   Keys waiting;
   for (const std::string& ns : changed)
     for (const auto& [key, known] : of_namespace(workloads_, ns))

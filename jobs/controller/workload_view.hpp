@@ -96,7 +96,7 @@ class WorkloadView {
   /// listed yet, or its primitive is in another namespace and the labels of the workload's namespace are unknown.
   struct Unsynced {
     const core::KindDeclaration* kind = nullptr;
-    std::string error;  // empty: the list is still in progress
+    std::optional<std::string> error;  // absent: the list is still in progress
   };
   [[nodiscard]] Unsynced unsynced(const Workload& workload, const std::vector<Requirement>& requirements) const;
 

@@ -46,14 +46,17 @@ void WorkloadWriter::mark_spent(const Workload& workload, const ManagedClaim& cl
   parts_.outbox.send(patch_call(parts_.view, workload, mark_unused), mark_claim_spent(workload, claim, is_given_back));
 }
 
-void WorkloadWriter::end(const Workload& workload, const core::PlanEvent& reason, bool has_failed, kube::Now now) {
+void WorkloadWriter::end(const Workload& workload, const std::optional<core::PlanEvent>& reason, bool has_failed,
+                         kube::Now now) {
   if (parts_.reporter.annotate(workload, reason, now)) return;
   Call call = patch_call(parts_.view, workload);
   call.operation = fmt::format("end {} {}", workload.type->singular, to_string(workload.name));
+  // Only a workload that is cancelled already has no reason, and its patch has no condition that would show one.
+  const core::PlanEvent why = reason.value_or(core::PlanEvent{});
   if (has_failed)
-    parts_.outbox.send(std::move(call), fail_workload(workload, reason, now.server));
+    parts_.outbox.send(std::move(call), fail_workload(workload, why, now.server));
   else
-    parts_.outbox.send(std::move(call), complete_job(workload, reason, now.server));
+    parts_.outbox.send(std::move(call), complete_job(workload, why, now.server));
 }
 
 void WorkloadWriter::fail_pending(const Workload& job, const core::PlanEvent& reason, kube::Now now) {

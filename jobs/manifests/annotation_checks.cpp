@@ -97,13 +97,13 @@ std::vector<AnnotationCheck> checks_of_kind(const core::KindDeclaration& kind, T
   if (const auto key = prefix + kind.wait.round_field; !kind.wait.round_field.empty())
     checks.push_back(check(key, is_integer(key, "1"), "a whole number of at least 1, in quotes"));
   for (const SettableField& field : settable_fields(kind)) {
-    if (field.declared->choices.empty() || field.for_all.empty()) continue;
+    if (field.declared->choices.empty() || !field.for_all) continue;
     const std::string pattern = pattern_of_choices(*field.declared);
     const std::string choices = choices_text(*field.declared, " or ");
     checks.push_back(check(field.for_kind, is_like(field.for_kind, "|" + pattern), choices));
     checks.push_back(check(
-        field.for_all,
-        fmt::format("{} in variables.notes || {}", core::cel_text(field.for_kind), is_like(field.for_all, pattern)),
+        *field.for_all,
+        fmt::format("{} in variables.notes || {}", core::cel_text(field.for_kind), is_like(*field.for_all, pattern)),
         choices));
   }
   for (auto& one : checks) one.passes += fmt::format(" || !({})", names_kind(kind));

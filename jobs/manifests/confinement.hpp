@@ -3,6 +3,7 @@
 #include "kube/values/error.hpp"
 #include "kube/values/response.hpp"
 
+#include <optional>
 #include <string>
 
 /// Checks that the pod_policy() is in force.
@@ -19,7 +20,11 @@ struct ConfinementResponses {
 struct Confinement {
   enum class State { unknown, confined, unconfined };
   State state = State::unknown;
-  std::string why;  // a message for users, with the fix; empty if confined
+  std::string why;  // unless it is confined: a message for users, with the fix
+
+  [[nodiscard]] std::optional<std::string> problem() const {
+    return state == State::confined ? std::nullopt : std::optional(why);
+  }
 };
 
 /// Accepts the pod_policy() of any release, if nobody has narrowed it or edited its rules.

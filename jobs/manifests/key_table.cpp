@@ -106,8 +106,8 @@ void add_field_rows(const core::KindDeclaration& kind, On on, std::vector<KeyRow
     if (about.empty()) about = fmt::format("spec.{} of the claim.", name);
     about = fmt::format("{}: {}", kind.names.kind, about);
     if (field.is_required) about += " Required.";
-    if (!field.for_all.empty()) {
-      rows.push_back(annotation_row(on, field.for_all, value, about));
+    if (field.for_all) {
+      rows.push_back(annotation_row(on, *field.for_all, value, about));
       about = fmt::format(
           "Overrides the annotation `{}` for only the kind in this annotation's name. An empty value means that this "
           "kind gets no value.",

@@ -44,7 +44,7 @@ asio::awaitable<Confinement> ConfinementCheck::at_start() {
     const Confinement found = co_await check();
     if (stopped_) break;
     if (found.state == Confinement::State::unknown && found.why != problem_) spdlog::warn("{}", found.why);
-    problem_ = found.why;
+    problem_ = found.problem();
     refusals = found.state == Confinement::State::unconfined ? refusals + 1 : 0;
     if (found.state == Confinement::State::confined || refusals == refusals_at_start) co_return found;
     co_await pause(between_attempts);
@@ -57,12 +57,12 @@ asio::awaitable<void> ConfinementCheck::repeat() {
     co_await pause(between_checks);
     if (stopped_) break;
     const Confinement found = co_await check();
-    if (found.state == Confinement::State::unknown || found.why == problem_) continue;
-    problem_ = found.why;
-    if (problem_.empty())
+    if (found.state == Confinement::State::unknown || found.problem() == problem_) continue;
+    problem_ = found.problem();
+    if (!problem_)
       spdlog::info("the permission to patch Pods is confined again");
     else
-      spdlog::error("{}", problem_);
+      spdlog::error("{}", *problem_);
   }
 }
 

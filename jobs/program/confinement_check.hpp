@@ -7,6 +7,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 
+#include <optional>
 #include <string>
 
 namespace konductor::jobs {
@@ -23,8 +24,8 @@ class ConfinementCheck {
   boost::asio::awaitable<void> repeat();
   void stop();
 
-  /// Returns why the permission is not known to be confined. Empty if it is confined.
-  [[nodiscard]] const std::string& problem() const { return problem_; }
+  /// Returns why the permission is not known to be confined.
+  [[nodiscard]] const std::optional<std::string>& problem() const { return problem_; }
 
  private:
   boost::asio::awaitable<Confinement> check();
@@ -33,7 +34,7 @@ class ConfinementCheck {
   kube::KubeClient& client_;
   kube::BootTimer timer_;
   ConfinementResponses responses_;
-  std::string problem_ = "the admission policy is not checked yet";
+  std::optional<std::string> problem_ = "the admission policy is not checked yet";
   bool stopped_ = false;
 };
 

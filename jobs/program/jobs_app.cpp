@@ -65,7 +65,7 @@ class JobsApp final : public core::ControllerProcess {
   void on_leadership_change() override { runner_->on_leadership_change(); }
 
   [[nodiscard]] std::optional<std::string> find_readiness_problem() const override {
-    if (confinement_ && !confinement_->problem().empty()) return confinement_->problem() + "\n";
+    if (confinement_ && confinement_->problem()) return *confinement_->problem() + "\n";
     const auto problems = connection_problems();
     if (!problems.empty()) return problems.front() + "\n";
     if (const auto problem = runner_->find_problem()) return *problem + "\n";

@@ -100,7 +100,7 @@ void WorkloadRunner::stop() {
 
 std::optional<std::string> WorkloadRunner::find_problem() const {
   for (const auto& watch : watches_)
-    if (!watch->is_optional && !watch->errors.why().empty()) return watch->errors.why();
+    if (!watch->is_optional && watch->errors.why()) return watch->errors.why();
   if (!machine_.view().synced()) return "not everything is listed yet";
   return std::nullopt;
 }

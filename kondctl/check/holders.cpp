@@ -83,11 +83,11 @@ CheckLine line_for_holder(const Holder& holder, const std::string& ns, kube::Wal
 CheckLines lines_for(const std::string& check, const ListGaps& gaps) {
   CheckLines lines;
   if (gaps.error) lines.push_back(line_for_error(check, *gaps.error));
-  if (!gaps.too_many.empty())
+  if (gaps.too_many)
     lines.push_back(
         {check, CheckStatus::not_checked,
          fmt::format("kondctl has read only a part of the {}, because there are too many. Check one namespace with -n",
-                     gaps.too_many)});
+                     *gaps.too_many)});
   return lines;
 }
 

@@ -30,9 +30,9 @@ struct ObjectList {
 /// Why some lists were not read to their end.
 struct ListGaps {
   std::optional<Error> error;
-  std::string too_many;  // the plural of a type whose list has more pages than `check` reads; empty: none has
+  std::optional<std::string> too_many;  // the plural of a type whose list has more pages than `check` reads
 
-  [[nodiscard]] bool empty() const { return !error && too_many.empty(); }
+  [[nodiscard]] bool empty() const { return !error && !too_many; }
 };
 [[nodiscard]] CheckLines lines_for(const std::string& check, const ListGaps& gaps);
 

@@ -38,7 +38,7 @@ std::string describe_permissions(const VerbsByResource& permissions) {
 std::set<jobs::Permission> needed_permissions(const Evidence& evidence, const CheckOptions& check) {
   if (!check.trial) return jobs::permissions_of(core::user_role(served_kinds(evidence)));
   const ActionOptions& tried = *check.trial;
-  const bool is_local = tried.name_ns.empty() || tried.name_ns == evidence.ns;  // kondctl reads no foreign primitive
+  const bool is_local = !tried.name_ns || tried.name_ns == evidence.ns;  // kondctl reads no foreign primitive
   std::set<jobs::Permission> permissions;
   for (const auto& [group, resource, verb, name] : jobs::permissions_of(core::user_role({tried.kind, /*count=*/1}))) {
     const bool is_primitive = resource == tried.kind->names.plural;

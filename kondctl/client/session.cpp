@@ -78,7 +78,7 @@ Session::Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_glob
   const auto holder = identity();
   ns_ = holder && !holder->pod_namespace.empty() ? holder->pod_namespace : cluster_->default_ns;
   const auto warn_about_holder = [this](const ActionOptions& claim_options) {
-    if (!claim_options.claim.holder || !claim_options.name_ns.empty()) return;
+    if (!claim_options.claim.holder || claim_options.name_ns) return;
     if (const auto text = find_holder_warning(cluster_->process_environment, ns_, claim_options.name))
       console.warning(*text);
   };
@@ -94,7 +94,7 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
                                    .shows_stderr = is_terminal(StandardFile::error)};
   const auto access = kube::load_config({global.kubeconfig, global.context}, environment);
   if (!access) return std::unexpected(access.error());
-  if (!access->warning.empty()) console.warning(access->warning);
+  if (access->warning) console.warning(*access->warning);
   auto cluster = std::make_shared<Cluster>();
   kube::TransportSettings transport;
   // The part before the slash is also kondctl's field manager in metadata.managedFields.
@@ -226,7 +226,7 @@ void Session::print_permission_fix(const Result<kube::Response>& response) {
 }
 
 kube::NamespacedName Session::primitive() const {
-  return {options.name_ns.empty() ? ns_ : options.name_ns, options.name};
+  return {options.name_ns.value_or(ns_), options.name};
 }
 
 Result<std::string> Session::claim_ns(const Identity& holder) const {

@@ -90,7 +90,7 @@ class Session {
   /// Returns the primitive of the command line. It is in ns(), unless NAMESPACE/NAME was given.
   [[nodiscard]] kube::NamespacedName primitive() const;
   /// Returns whether both `-n NS` and NAMESPACE/NAME were given. The claims are then in NS.
-  [[nodiscard]] bool has_explicit_claim_ns() const { return !options.name_ns.empty() && !global.ns.empty(); }
+  [[nodiscard]] bool has_explicit_claim_ns() const { return options.name_ns && !global.ns.empty(); }
   /// Returns the namespace of the holder's claim, or that of the claim which the command line names.
   [[nodiscard]] Result<std::string> claim_ns(const Identity& holder) const;
   /// The kubeconfig's exec plugin, for messages. Empty if there is none.

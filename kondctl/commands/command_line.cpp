@@ -75,7 +75,7 @@ Result<void> take_name(const RawCommandLine& raw, ActionOptions& options) {
   auto parsed = parse_object_name(raw.name);
   if (!parsed) return std::unexpected(parsed.error());
   options.name = std::move(parsed->name);
-  options.name_ns = std::move(parsed->ns);
+  options.name_ns = kube::unless_empty(std::move(parsed->ns));
   return {};
 }
 
@@ -128,8 +128,8 @@ Result<void> take_claim_names(const RawCommandLine& raw, ClaimOptions& claim) {
       return std::unexpected(Error{Errc::bad_config, fmt::format("--{} has no value before --wait", flag)});
   claim.note = kube::trimmed(raw.text("note"));
   if (const auto ok = check_note(claim.note); !ok) return ok;
-  claim.to = raw.text("to");
-  if (raw.has("to") && claim.to.empty()) return std::unexpected(Error{Errc::bad_config, "--to must not be empty"});
+  if (raw.has("to")) claim.to = raw.text("to");
+  if (claim.to && claim.to->empty()) return std::unexpected(Error{Errc::bad_config, "--to must not be empty"});
   if (!raw.has("claim")) return {};
   auto parsed = parse_claim_name(raw.text("claim"));
   if (!parsed) return std::unexpected(parsed.error());
@@ -327,9 +327,10 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   if (end < expanded.size())
     user_command.assign(expanded.begin() + static_cast<std::ptrdiff_t>(end) + 1, expanded.end());
   if (options->action == Action::run && (user_command.empty() || user_command.front().empty()))
-    return usage_error(fmt::format("the command to run is missing after --: kondctl {} {} {} -- COMMAND ARGUMENT...",
-                                   options->kind->display_name(), options->command->verb,
-                                   kube::to_string(kube::NamespacedName{options->name_ns, options->name})));
+    return usage_error(
+        fmt::format("the command to run is missing after --: kondctl {} {} {} -- COMMAND ARGUMENT...",
+                    options->kind->display_name(), options->command->verb,
+                    kube::to_string(kube::NamespacedName{options->name_ns.value_or(""), options->name})));
   auto with = parse_with_flags(std::get<RawCommandLine>(raw).with, *options, kinds);
   if (!with) return usage_error(with.error().detail);
   options->with = std::move(*with);

@@ -44,7 +44,8 @@ Result<void> normalize_names(ActionOptions& options) {
   if (const auto ok = resolve_field(options.kind->identity_field, claim.identity, options); !ok) return ok;
   if (const auto ok = resolve_field(options.kind->participant_field, claim.participant, options); !ok) return ok;
   if (const auto ok = resolve_name("--slot", options.action, claim.slot); !ok) return ok;
-  if (const auto ok = resolve_name("--to", options.action, claim.to); !ok) return ok;
+  if (claim.to)
+    if (const auto ok = resolve_name("--to", options.action, *claim.to); !ok) return ok;
   return claim.holder ? resolve_name("--holder", options.action, *claim.holder) : Result<void>{};
 }
 
@@ -61,9 +62,10 @@ std::optional<std::string> find_as_flag_warning(std::span<const std::string> arg
 }
 
 std::string kind_as_namespace(const ActionOptions& options) {
-  if (options.kind == nullptr || core::kind_named({options.kind, 1}, options.name_ns) == nullptr) return {};
+  if (options.kind == nullptr || !options.name_ns) return {};
+  if (core::kind_named({options.kind, 1}, *options.name_ns) == nullptr) return {};
   return fmt::format(R"(in {0}/{1}, kondctl took "{0}" for a namespace. If you mean the kind, write only {1})",
-                     options.name_ns, options.name);
+                     *options.name_ns, options.name);
 }
 
 }  // namespace konductor::kondctl

@@ -63,7 +63,7 @@ struct ClaimOptions {
   std::string identity;               // the value of a flag such as --key; empty: none was given
   std::string claim;                  // --claim: the name of an existing claim
   std::string claim_ns;               // from --claim NAMESPACE/CLAIM; may be empty
-  std::string to;  // the successor in a hand-over, a claim or a holder; empty: the next waiting claim
+  std::optional<std::string> to;  // the successor in a hand-over, a claim or a holder; absent: the next waiting claim
   int conflict_exit_code = static_cast<int>(ExitCode::not_available);
   std::optional<std::string> retry_after;  // not parsed yet: see resolve_retry_after()
   HoldingOptions holding;
@@ -77,8 +77,8 @@ struct ActionOptions {
   const core::KindDeclaration* kind = nullptr;        // must outlive this struct
   const core::CommandDeclaration* command = nullptr;  // null for `status KIND`, if the kind declares no `show`
   core::Action action = core::Action::show;
-  std::string name;     // the primitive's name; empty: none was given
-  std::string name_ns;  // from NAMESPACE/NAME; empty: the name had no namespace
+  std::string name;                    // the primitive's name; empty: none was given
+  std::optional<std::string> name_ns;  // from NAMESPACE/NAME
   bool all_namespaces = false;
   bool watch = false;
   bool ignore_not_found = false;

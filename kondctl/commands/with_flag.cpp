@@ -124,7 +124,7 @@ Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptio
   std::vector<const ActionOptions*> result = {&run};
   for (const ActionOptions& other : run.with) result.push_back(&other);
   const auto rank = [&ns](const ActionOptions* claim) {
-    return core::acquisition_rank(*claim->kind, claim->name_ns.empty() ? ns : claim->name_ns, claim->name);
+    return core::acquisition_rank(*claim->kind, claim->name_ns.value_or(ns), claim->name);
   };
   const auto label = [](const ActionOptions* claim) { return claim->kind->display_name() + "/" + claim->name; };
   std::ranges::sort(result, {}, rank);

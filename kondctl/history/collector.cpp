@@ -65,7 +65,7 @@ std::vector<HistoryLine> without_repetitions(std::vector<HistoryLine> changes) {
 void estimate_end(HistoryRow& row, const std::optional<CoveredTime>& covered, const PresentClaims& present) {
   const kube::WallTime last_seen = *row.line.at;
   row.ended_after = last_seen;
-  if (present.why_unknown.empty()) row.ended_before = present.at;  // the claim no longer exists
+  if (!present.why_unknown) row.ended_before = present.at;  // the claim no longer exists
   if (!covered || last_seen < covered->from) return;
   const auto gap = std::ranges::lower_bound(covered->gaps, last_seen, {}, &LogGap::to);  // the next gap
   row.ended_after = std::max(last_seen, gap == covered->gaps.end() ? covered->to : gap->from);

@@ -21,7 +21,7 @@ namespace konductor::kondctl {
 struct PresentClaims {
   kube::WallTime at{};
   std::vector<core::Claim> claims;
-  std::string why_unknown;                     // not empty: `claims` may lack holders
+  std::optional<std::string> why_unknown;      // why `claims` may lack holders
   std::optional<kube::WallTime> created = {};  // of the object; absent if it is gone or was not read
 };
 

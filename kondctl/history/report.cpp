@@ -310,7 +310,7 @@ json json_of_row(const HistoryRow& row) {
 json json_of_waits(const HistoryReport& report) {
   const WaitSummary summary(report.rows);
   json waits = {{"granted", summary.waits.size()}, {"notGranted", summary.not_granted}};
-  if (report.why_present_unknown.empty() && !report.query.is_moment()) waits["waitingNow"] = report.waiting_now.size();
+  if (!report.why_present_unknown && !report.query.is_moment()) waits["waitingNow"] = report.waiting_now.size();
   if (summary.waits.empty()) return waits;
   waits["medianSeconds"] = seconds_of(summary.percentile(50));
   waits["p90Seconds"] = seconds_of(summary.percentile(90));
@@ -352,7 +352,7 @@ json json_of_use(const UseSummary& use) {
 
 json json_of_coverage(const HistoryReport& report) {
   json coverage = {{"complete", report.is_complete()},
-                   {"presentHolders", report.why_present_unknown.empty()},
+                   {"presentHolders", !report.why_present_unknown},
                    {"droppedLines", report.dropped},
                    {"unread", report.unread},
                    {"gaps", json::array()}};
@@ -378,7 +378,7 @@ bool HistoryReport::is_complete() const {
   if (!covered || !covered->gaps.empty()) return false;
   const bool covers_start = !query.has_start() || covered->from <= query.from;
   const bool covers_now = covered->to >= now;
-  return covers_start && covers_now && unread.empty() && why_present_unknown.empty();
+  return covers_start && covers_now && unread.empty() && !why_present_unknown;
 }
 
 std::string as_text(const HistoryReport& report, bool is_wide) {
@@ -407,9 +407,9 @@ std::string as_text(const HistoryReport& report, bool is_wide) {
     lines.push_back(fmt::format("The operator dropped {} of its log, because the reader of the log was too slow.",
                                 count_of(static_cast<std::size_t>(report.dropped), "line")));
   for (const std::string& unread : report.unread) lines.push_back(fmt::format("Not read: {}.", unread));
-  if (!report.why_present_unknown.empty() && report.query.kind->mode == core::Mode::granted)
+  if (report.why_present_unknown && report.query.kind->mode == core::Mode::granted)
     lines.push_back(fmt::format("Present holders are unknown, so one that is older than the log may be missing: {}.",
-                                report.why_present_unknown));
+                                *report.why_present_unknown));
   for (const std::string& line : lines) text += kube::visible(line) + "\n";
   return text;
 }

@@ -32,12 +32,12 @@ struct HistoryReport {
   std::vector<kube::Duration> waiting_now;  // how long each waiting claim has waited
   std::optional<CoveredTime> covered;       // omits the gaps before the time range of the query
   kube::WallTime now{};
-  std::optional<kube::WallTime> created;  // of the object that has this name now, if known
-  std::string why_present_unknown;        // empty: `rows` has all present holders
-  std::vector<std::string> unread;        // a sentence for each log that could not be read
-  std::int64_t dropped = 0;               // lines of any kind that the operators have reported as dropped
-  bool is_mentioned = false;              // some line names the object, even outside the time range
-  std::vector<std::string> namesakes;     // some objects of this kind and name in other namespaces
+  std::optional<kube::WallTime> created;           // of the object that has this name now, if known
+  std::optional<std::string> why_present_unknown;  // why `rows` may lack present holders
+  std::vector<std::string> unread;                 // a sentence for each log that could not be read
+  std::int64_t dropped = 0;                        // lines of any kind that the operators have reported as dropped
+  bool is_mentioned = false;                       // some line names the object, even outside the time range
+  std::vector<std::string> namesakes;              // some objects of this kind and name in other namespaces
 
   /// Returns whether no holder can be missing. A gap after the query's time range counts too: it may hide the end of a
   /// claim whose grant is older than the log.

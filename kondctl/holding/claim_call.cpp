@@ -124,7 +124,7 @@ std::vector<GrantedClaim> ClaimCall::granted() const {
   std::vector<GrantedClaim> result;
   for (std::size_t i = 0; i <= main.with.size(); ++i) {
     const ActionOptions& options = i == 0 ? main : main.with[i - 1];
-    const kube::NamespacedName primitive{options.name_ns.empty() ? session().ns() : options.name_ns, options.name};
+    const kube::NamespacedName primitive{options.name_ns.value_or(session().ns()), options.name};
     for (const GrantedClaim& claim : claims().granted())
       if (claim.request.kind == options.kind && claim.request.primitive == primitive) result.push_back(claim);
   }

@@ -39,7 +39,7 @@ FlowKey flow_key_of(const ActionOptions& options, const std::string& ns) {
   if (options.command != nullptr) flow.command = options.command->verb;
   if (options.claim.wait && !options.claim.tries_once) flow.command += " --wait";
   const auto add_claim = [&flow, &ns](const ActionOptions& part) {
-    const std::string& primitive_ns = part.name_ns.empty() ? ns : part.name_ns;
+    const std::string primitive_ns = part.name_ns.value_or(ns);
     flow.object += fmt::format("{}/{}/{} ", part.kind->display_name(), primitive_ns, part.name);
     flow.key += part.claim.identity + '\n';
   };

@@ -92,7 +92,7 @@ Result<std::unique_ptr<Call>> ServedCall::make_claim_call(MonoTime started) {
 }
 
 void ServedCall::finish(WorkEnded work, const std::string& reason) {
-  if (has_ended_ || !finish_reason_.empty()) return;
+  if (has_ended_ || finish_reason_) return;
   finish_reason_ = reason;
   if (claim_call_ != nullptr) return claim_call_->finish(work);
   if (call_) return call_->on_signal(SIGINT);
@@ -128,7 +128,7 @@ void ServedCall::on_end(ExitCode code, const std::string& warning) {
   for (const auto& [lane, key] : watches_) services_.watches.unsubscribe(key);
   for (const auto& [target, deletion] : unconfirmed_deletions_) services_.requests.delete_until_done(deletion);
   advise(*session_, code, services_.kinds);
-  CallOutcome outcome{code, finish_reason_, console_.errors(), warning,
+  CallOutcome outcome{code, finish_reason_.value_or(""), console_.errors(), warning,
                       claim_call_ == nullptr ? 0 : claim_call_->retry_after_s()};
   if (!unconfirmed_deletions_.empty()) {
     if (warning.empty()) outcome.warning = "the claim could not be withdrawn in time";

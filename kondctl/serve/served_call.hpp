@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -64,7 +65,7 @@ class ServedCall : public Call::Host {
   std::map<std::size_t, SharedWatch::Key> watches_;  // by the index of the claim
   // By request path. They are retried after the call has ended, because a leftover claim would block others.
   std::map<std::string, kube::Request> unconfirmed_deletions_;
-  std::string finish_reason_;  // empty: finish() was not called
+  std::optional<std::string> finish_reason_;  // set by finish()
   bool has_ended_ = false;
 };
 

@@ -81,7 +81,7 @@ Result<ClaimTarget> resolve_claim_target(const Session& session, const ActionOpt
   const auto ns = session.claim_ns(*identity);
   if (!ns) return std::unexpected(ns.error());
   ClaimTarget target;
-  target.primitive = {options.name_ns.empty() ? session.ns() : options.name_ns, options.name};
+  target.primitive = {options.name_ns.value_or(session.ns()), options.name};
   target.claim = {*ns, options.claim.claim};
   target.identity = std::move(*identity);
   target.is_container = target.identity.pod && !options.claim.holding.stdio && is_first_process_of_container();

@@ -178,7 +178,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
 ExitCode print_manifest(const ActionOptions& options, const GlobalOptions& global, Console& console) {
   json object = compose_primitive(*options.kind, options.name, options.fields);
   // As with kubectl, the manifest has a namespace only if the user has named one.
-  const kube::NamespacedName name{options.name_ns.empty() ? global.ns : options.name_ns, options.name};
+  const kube::NamespacedName name{options.name_ns.value_or(global.ns), options.name};
   if (!name.ns.empty()) object["metadata"]["namespace"] = name.ns;
   const std::string created = fmt::format("created {} {}", options.kind->names.singular, kube::to_string(name));
   console.print(result_of_edit(options, global.output, object, with_fields(created, options)));

@@ -49,7 +49,7 @@ Result<KnownClaims> get_named_claims(Session& session, const HolderTarget& wante
                                      kube::MonoTime until) {
   const core::KindDeclaration& kind = *session.options.kind;
   const std::string& holder_claim = wanted.named.claim;
-  const std::string& to = session.options.claim.to;
+  const std::string to = session.options.claim.to.value_or("");
   const std::string next_claim = to.starts_with(wanted.ns + "/") ? to.substr(wanted.ns.size() + 1) : to;
   KnownClaims known;
   known.list_error = why;
@@ -68,7 +68,7 @@ Result<KnownClaims> get_named_claims(Session& session, const HolderTarget& wante
 // Returns whether the holder or the successor may be in another namespace. That can take a GET of the primitive. If the
 // GET is forbidden, the result is true.
 Result<bool> may_involve_other_namespaces(Session& session, const HolderTarget& wanted, kube::MonoTime until) {
-  if (!wanted.named.ns.empty() && session.options.claim.to.empty()) return false;  // only one known claim matters
+  if (!wanted.named.ns.empty() && !session.options.claim.to) return false;  // only one known claim matters
   const kube::NamespacedName primitive = session.primitive();
   if (wanted.ns != primitive.ns) return true;
   const kube::Resource resource = session.options.kind->primitive_resource();
@@ -160,7 +160,7 @@ void print_hand_over(Session& session, const ClaimSnapshot& holder, const ClaimS
 ExitCode hand_over(Session& session) {
   const core::KindDeclaration& kind = *session.options.kind;
   const std::string subject = subject_of(session);
-  const std::string& to = session.options.claim.to;
+  const std::optional<std::string>& to = session.options.claim.to;
   const kube::MonoTime until = session.deadline(Session::claim_update_timeout);
   const auto wanted = resolve_holder(session, until);
   if (!wanted) return give_up(session, wanted.error(), until);
@@ -182,8 +182,8 @@ ExitCode hand_over(Session& session) {
       return ExitCode::refused;
     }
     const ClaimSnapshot* successor = nullptr;
-    if (!to.empty()) {
-      const auto found = find_successor(known->claims, **holder, to, subject);
+    if (to) {
+      const auto found = find_successor(known->claims, **holder, *to, subject);
       if (!found) return report_no_match(session, found.error(), *known);
       successor = *found;
     }

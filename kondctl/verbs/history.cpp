@@ -44,7 +44,7 @@ CurrentState read_current_state(Session& session, const HistoryQuery& query, boo
       current.claims.created = *created;
   }
   if (!object && !current.is_absent) current.claims.why_unknown = object.error().detail;
-  if (!current.claims.why_unknown.empty() || kind.mode != core::Mode::granted) return current;  // no holders to list
+  if (current.claims.why_unknown || kind.mode != core::Mode::granted) return current;  // no holders to list
   if (has_files) session.console.note("the present holders are those of the cluster at " + session.client->origin());
   const auto list = [&](const std::string& ns) {
     return session.list(kind.claim_resource(), ns, "spec." + kind.primitive_field + "=" + query.object.name,

@@ -21,11 +21,11 @@ class StdioCall : public ParentCall {
  public:
   using ParentCall::ParentCall;
 
-  [[nodiscard]] const std::string& finish_reason() const { return finish_reason_; }
+  [[nodiscard]] const std::optional<std::string>& finish_reason() const { return finish_reason_; }
 
   // `work` is {} if it is not known how the parent's work has ended.
   void finish_once(WorkEnded work, const std::string& reason) {
-    if (!finish_reason_.empty()) return;
+    if (finish_reason_) return;
     finish_reason_ = reason;
     finish(work);
   }
@@ -54,7 +54,7 @@ class StdioCall : public ParentCall {
 
  private:
   kube::LineSplitter input_{max_input_line_bytes};
-  std::string finish_reason_;  // empty until finish_once()
+  std::optional<std::string> finish_reason_;  // set by finish_once()
 };
 
 /// Holds the claims until the parent asks for the release or is gone. The last JSON line tells the parent the outcome.
@@ -68,8 +68,8 @@ ExitCode hold_for_parent(Session& session, ClaimPlan plan, const RunClaimCall& r
     if (const auto ok = parent.start_guard(); !ok) return report(session.console, ok.error());
   call.emplace(session, std::move(plan), parent, CallId{0});
   const ExitCode code = run(*call);
-  const CallOutcome outcome{code, call->finish_reason(), session.console.errors() + session.advice_on_pod(),
-                            call->warning(), call->retry_after_s()};
+  const CallOutcome outcome{code, call->finish_reason().value_or(""),
+                            session.console.errors() + session.advice_on_pod(), call->warning(), call->retry_after_s()};
   parent.say(/*call=*/0, line_fields(outcome));
   parent.flush();
   return outcome.exit_code();

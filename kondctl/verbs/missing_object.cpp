@@ -17,7 +17,7 @@ namespace konductor::kondctl {
 namespace {
 
 kube::NamespacedName primitive_of(const ActionOptions& target, const Session& session) {
-  return {target.name_ns.empty() ? session.ns() : target.name_ns, target.name};
+  return {target.name_ns.value_or(session.ns()), target.name};
 }
 
 /// Returns whether the command has failed because a primitive in the namespace of `target` does not exist.

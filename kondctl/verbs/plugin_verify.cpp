@@ -59,8 +59,8 @@ std::string rounding_message(const verify::RoundedInteger& rounded) {
 void verify_kind(const core::KindDeclaration& kind, const verify::DecisionReport& report, bool has_spec,
                  Verification& result) {
   std::vector<std::string> faults = verify::check_declarations(kind);
-  if (!report.fault.empty()) {
-    faults.push_back(fmt::format("{} ({})", report.fault, report.input));
+  if (report.fault) {
+    faults.push_back(fmt::format("{} ({})", *report.fault, report.input));
     if (report.rounded) faults.push_back(rounding_message(*report.rounded));
   } else if (report.worlds == 0 && has_spec) {
     faults.push_back(
@@ -127,7 +127,7 @@ Verification verify_kinds(std::span<const core::KindDeclaration> kinds, std::uin
   Verification result;
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     // --spec applies to the kinds that accept it. The plugin's other kinds get generated specs.
-    const bool spec_is_for_another_kind = spec_is_used && reports[i].worlds == 0 && reports[i].fault.empty();
+    const bool spec_is_for_another_kind = spec_is_used && reports[i].worlds == 0 && !reports[i].fault;
     if (spec_is_for_another_kind) reports[i] = verify::check_decisions(kinds[i], seed);
     verify_kind(kinds[i], reports[i], /*has_spec=*/!spec.empty() && !spec_is_for_another_kind, result);
   }

@@ -13,12 +13,12 @@ namespace {
 
 /// `kubectl wait` takes KIND/NAME where this command takes NAMESPACE/NAME. Without a hint the user would wait forever.
 std::string kind_as_namespace_hint(const ActionOptions& options) {
-  if (options.command == nullptr || options.name_ns.empty()) return {};
+  if (options.command == nullptr || !options.name_ns) return {};
   // The hint assumes that the command's first repeatable flag takes the objects to wait for.
   const auto flag = std::ranges::find_if(options.command->flags, may_repeat);
   if (flag == options.command->flags.end()) return {};
-  return fmt::format(". If {} is a kind and no namespace, write --{} {}/{}", options.name_ns, flag->name,
-                     options.name_ns, options.name);
+  return fmt::format(". If {} is a kind and no namespace, write --{} {}/{}", *options.name_ns, flag->name,
+                     *options.name_ns, options.name);
 }
 
 }  // namespace

@@ -14,12 +14,12 @@ namespace konductor::kondctl::verify {
 struct DecisionReport {
   std::size_t worlds = 0;  // worlds whose spec the plugin understood; 0: nothing was checked
   std::size_t decisions = 0;
-  std::size_t grants = 0;   // in all worlds; 0: the limit was not checked
-  bool has_usage = false;   // the kind grants claims, and its plugin says how much of the limit is in use
-  bool was_closed = false;  // the kind closes, and it has decided on a waiting claim while it was closed
-  std::string fault;        // the first rule that was broken; empty: none was
-  std::string input;        // the input of the decision that broke that rule, as text
-  std::string refusal;      // the plugin's message for the last spec that it did not understand
+  std::size_t grants = 0;            // in all worlds; 0: the limit was not checked
+  bool has_usage = false;            // the kind grants claims, and its plugin says how much of the limit is in use
+  bool was_closed = false;           // the kind closes, and it has decided on a waiting claim while it was closed
+  std::optional<std::string> fault;  // the first rule that was broken
+  std::string input;                 // the input of the decision that broke that rule, as text
+  std::string refusal;               // the plugin's message for the last spec that it did not understand
   /// An integer of the state that the API server would round. After a fault it is from the world of that fault.
   std::optional<RoundedInteger> rounded;
 };

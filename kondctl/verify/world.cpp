@@ -105,11 +105,10 @@ Result<core::Plan> World::decide(const std::string& spec, const std::string& sta
   std::ranges::transform(claims_, std::back_inserter(claims), facts_of);
   std::vector<core::ObservedObject> observed(dependencies_.size());
   for (std::size_t i = 0; i < dependencies_.size(); ++i) {
-    observed[i].state =
-        dependencies_[i].malformed.empty() ? core::ObservedState::absent : core::ObservedState::malformed;
+    observed[i].state = dependencies_[i].malformed ? core::ObservedState::malformed : core::ObservedState::absent;
     observed[i].dependency_id = dependencies_[i].id;
     observed[i].name = dependencies_[i].object_name;
-    observed[i].message = dependencies_[i].malformed;
+    observed[i].message = dependencies_[i].malformed.value_or("");
   }
   core::Observation seen = observation(claims);
   seen.spec = spec;

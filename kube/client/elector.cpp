@@ -97,7 +97,7 @@ Result<nlohmann::json> Elector::observe_response(const Result<Response>& respons
     lease = std::unexpected(Error{Errc::protocol_violation, operation + ": the answer has no resourceVersion"});
   }
   if (lease) {
-    problem_.clear();
+    problem_.reset();
     record_.observe(*lease, now);
     may_be_holder_ = record_.is_ours();
     return lease;
@@ -107,9 +107,9 @@ Result<nlohmann::json> Elector::observe_response(const Result<Response>& respons
   // If the Lease does not exist, it is created next. Only a failure of that is a problem.
   if (missing && verb_ != "create") return lease;
   const bool lost_race = code == Errc::conflict || code == Errc::already_exists;
-  problem_ = lost_race ? std::string{} : lease.error().detail;
+  problem_ = lost_race ? std::nullopt : std::optional(lease.error().detail);
   // The server responds to a create with "not found" if the namespace is missing.
-  if (missing) problem_ += "; create that namespace, or choose another for the lock";
+  if (missing) *problem_ += "; create that namespace, or choose another for the lock";
   return lease;
 }
 

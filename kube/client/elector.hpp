@@ -87,8 +87,8 @@ class Elector {
   [[nodiscard]] State state() const { return state_; }
   /// Returns the holder of the Lease when it was last read or written. Empty: there was none.
   [[nodiscard]] const std::string& holder() const { return record_.holder(); }
-  /// Returns why the last request failed. Empty: it succeeded, or its failure was normal, for example a conflict.
-  [[nodiscard]] const std::string& problem() const { return problem_; }
+  /// Returns why the last request failed. A normal failure, such as a conflict, is no problem.
+  [[nodiscard]] const std::optional<std::string>& problem() const { return problem_; }
   /// Returns whether etcd was restored from a backup. This process leads only while it is Restore::none.
   [[nodiscard]] Restore restore() const { return record_.restore(); }
 
@@ -132,7 +132,7 @@ class Elector {
   MonoTime last_sent_at_{};
   MonoTime renewal_sent_at_{};  // of the last renewal or acquisition that succeeded
   std::string verb_;            // verb of the last request
-  std::string problem_;
+  std::optional<std::string> problem_;
 };
 
 }  // namespace konductor::kube

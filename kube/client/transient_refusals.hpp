@@ -22,8 +22,8 @@ class TransientRefusals {
   static constexpr Duration timeout = std::chrono::minutes{5};
 
   struct Refusal {
-    Error error;          // is_retryable()
-    std::string warning;  // for the user; may be empty
+    Error error;                         // is_retryable()
+    std::optional<std::string> warning;  // for the user
   };
 
   /// Call this for each response. Returns a Refusal if the response is a temporary refusal.

@@ -78,7 +78,7 @@ struct ClusterAccess {
   bool insecure_skip_tls_verify = false;
   bool withheld = false;  // the user's credentials are not sent, because the server is http://
   std::string ns = "default";
-  std::string warning;  // about the configuration, for the user; empty: none
+  std::optional<std::string> warning;  // about the configuration, for the user
 };
 
 /// `path` is for messages, and is the base of relative file names. An error is Errc::bad_config, with line and column.

@@ -9,6 +9,7 @@
 #include <boost/asio/cancellation_signal.hpp>
 
 #include <functional>
+#include <optional>
 #include <string>
 
 namespace konductor::kube {
@@ -17,7 +18,7 @@ namespace konductor::kube {
 class ElectorDriver {
  public:
   /// Called when Elector::leading(), Elector::restore() or Elector::problem() changes.
-  using OnChange = std::function<void(bool leading, const std::string& problem)>;
+  using OnChange = std::function<void(bool leading, const std::optional<std::string>& problem)>;
 
   ElectorDriver(boost::asio::any_io_executor executor, KubeClient& client, ElectorSettings settings,
                 OnChange on_change);
@@ -46,7 +47,7 @@ class ElectorDriver {
   BootTimer timer_;
   boost::asio::cancellation_signal cancel_;
   bool was_leading_ = false;
-  std::string last_problem_;
+  std::optional<std::string> last_problem_;
   Restore last_restore_ = Restore::none;
   bool stop_requested_ = false;
   bool shutting_down_ = false;  // the elector has received Shutdown

@@ -66,7 +66,7 @@ std::optional<Error> KubeClient::check_transient_refusal(const Request& request,
   if (!refusals_) return std::nullopt;
   const auto refusal = refusals_->on_response(request, response, mono_now());
   if (!refusal) return std::nullopt;
-  if (on_warning_ && !refusal->warning.empty()) on_warning_(refusal->warning);
+  if (on_warning_ && refusal->warning) on_warning_(*refusal->warning);
   return refusal->error;
 }
 

@@ -5,6 +5,7 @@
 #include <cmath>
 #include <fmt/format.h>
 #include <initializer_list>
+#include <optional>
 #include <system_error>
 #include <utility>
 
@@ -39,10 +40,10 @@ class Parser {
     return steps;
   }
 
-  [[nodiscard]] const std::string& problem() const { return problem_; }
+  [[nodiscard]] const std::optional<std::string>& problem() const { return problem_; }
 
  private:
-  [[nodiscard]] bool failed() const { return !problem_.empty(); }
+  [[nodiscard]] bool failed() const { return problem_.has_value(); }
   [[nodiscard]] char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
   [[nodiscard]] bool is_next(std::string_view token) const { return text_.substr(at_).starts_with(token); }
 
@@ -206,7 +207,7 @@ class Parser {
   std::string_view text_;
   std::size_t at_ = 0;
   bool has_descent_ = false;
-  std::string problem_;
+  std::optional<std::string> problem_;
 };
 
 }  // namespace
@@ -218,7 +219,7 @@ Result<JsonPath> JsonPath::parse(std::string_view text) {
   }
   Parser parser(text);
   auto steps = parser.parse();
-  if (!parser.problem().empty()) return std::unexpected(Error{Errc::invalid, parser.problem()});
+  if (parser.problem()) return std::unexpected(Error{Errc::invalid, *parser.problem()});
   return JsonPath(std::move(steps));
 }
 

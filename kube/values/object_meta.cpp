@@ -49,15 +49,15 @@ class FieldReader {
   }
 
   void refuse(std::string_view key, std::string_view expected) {
-    if (problem_.empty()) problem_ = fmt::format("{}.{} is not {}", path_, key, expected);
+    if (!problem_) problem_ = fmt::format("{}.{} is not {}", path_, key, expected);
   }
 
-  [[nodiscard]] const std::string& problem() const { return problem_; }
+  [[nodiscard]] const std::optional<std::string>& problem() const { return problem_; }
 
  private:
   const nlohmann::json& object_;
   std::string path_;
-  std::string problem_;
+  std::optional<std::string> problem_;
 };
 
 void read_labels(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta& meta) {
@@ -83,7 +83,7 @@ void read_owners(const nlohmann::json& metadata, FieldReader& reader, ObjectMeta
     fields.read("name", owner.name);
     fields.read("uid", owner.uid);
     fields.read("controller", owner.controller);
-    if (!fields.problem().empty()) return reader.refuse("ownerReferences", "as expected: " + fields.problem());
+    if (fields.problem()) return reader.refuse("ownerReferences", "as expected: " + *fields.problem());
   }
 }
 
@@ -105,10 +105,10 @@ Result<ObjectMeta> parse_meta(const nlohmann::json& object) {
   read_labels(*metadata, reader, meta);
   read_owners(*metadata, reader, meta);
   if (meta.name.empty()) reader.refuse("name", "there");  // reads "metadata.name is not there"
-  if (reader.problem().empty()) return meta;
+  if (!reader.problem()) return meta;
   const std::string object_name = meta.name.empty() ? "an object" : "object " + one_line(to_string(meta.key()), 300);
   return std::unexpected(
-      Error{Errc::protocol_violation, fmt::format("the server sent {} whose {}", object_name, reader.problem())});
+      Error{Errc::protocol_violation, fmt::format("the server sent {} whose {}", object_name, *reader.problem())});
 }
 
 }  // namespace konductor::kube

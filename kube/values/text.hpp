@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,12 @@ std::string quoted(std::string_view text);
 
 /// Returns the text without the blanks, tabs and line breaks at its ends.
 std::string_view trimmed(std::string_view text);
+
+/// Returns nothing for an empty text. This reads a field for which empty and absent are the same.
+inline std::optional<std::string> unless_empty(std::string text) {
+  if (text.empty()) return std::nullopt;
+  return text;
+}
 
 constexpr bool is_digit(char c) noexcept {
   return c >= '0' && c <= '9';

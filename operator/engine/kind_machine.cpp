@@ -24,7 +24,7 @@ std::uint64_t rv_of(const kube::ViewEvent& event) {
 /// Counts the holders with lifetime UntilReleased that their controller no longer renews.
 std::uint64_t count_unattended(const core::ClaimIndex& claims) {
   const auto is_unattended = [](const core::KnownClaim* known) {
-    return core::holds(known->claim.status.phase) && !known->notes.liveness.problem.empty() &&
+    return core::holds(known->claim.status.phase) && known->notes.liveness.problem &&
            core::lifetime_of(known->claim, core::ClaimLifetime::unspecified) == core::ClaimLifetime::until_released;
   };
   return static_cast<std::uint64_t>(std::ranges::count_if(claims.open_claims(), is_unattended));

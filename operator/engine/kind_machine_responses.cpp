@@ -22,7 +22,7 @@ void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::stri
   notes.busy = false;
   notes.ending = false;
   notes.last_write.refused = outcome == WriteOutcome::refused;
-  notes.last_write.error = failed ? error : std::string{};
+  notes.last_write.error = failed ? std::optional(error) : std::nullopt;
   notes.last_write.conflict_rv.clear();
   if (outcome == WriteOutcome::stored) notes.last_write.retry = {};
   // ParticipantFinder sets `explained` when it sends the condition Participant. It must repeat a write that failed.
@@ -117,10 +117,9 @@ void KindMachine::Impl::on_claim_write(const SentClaimWrite& sent, const Result<
 }
 
 std::optional<std::string> KindMachine::Impl::find_missing_permission_for(const Entry& entry) const {
-  if (entry.primitive && !status_.missing_permission(entry).empty()) return status_.missing_permission(entry);
-  std::string refusal = outbox_.forbidden_writes().message(entry.name.ns);
-  if (refusal.empty() || claims_.of(entry.name).empty()) return std::nullopt;
-  return refusal;
+  if (entry.primitive && status_.missing_permission(entry)) return status_.missing_permission(entry);
+  if (claims_.of(entry.name).empty()) return std::nullopt;
+  return outbox_.forbidden_writes().message(entry.name.ns);
 }
 
 std::optional<std::string> KindMachine::Impl::find_missing_permission() const {

@@ -32,7 +32,7 @@ std::string KindMachine::Impl::stall_cause(const Entry& entry, kube::Now now) co
   if (!synced())
     return fmt::format("its list of {} is not complete. Its /readyz and its log say why",
                        pods_.is_synced() ? kind_.names.plural : "pods");
-  if (const auto& error = reader_.last_error(entry); !error.empty()) return error;
+  if (const auto& error = reader_.last_error(entry)) return *error;
   if (auto cause = policy_->find_stall_cause(entry, now)) return std::move(*cause);
   return "its requests are slow or meet conflicts. Check the API server, its webhooks, and the operator's log";
 }

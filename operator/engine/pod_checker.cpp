@@ -4,6 +4,7 @@
 #include "core/model/readiness.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/resource_version.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -82,8 +83,8 @@ void PodChecker::check_liveness(Entry& entry, core::KnownClaim& known, kube::Now
   if (now.mono < *liveness.next_poll) return entry.due.add(known, *liveness.next_poll);
   const auto attempt = use_.outbox.try_send(Priority::cleanup, [&] -> Outbox::Draft {
     if (liveness.node_is_next)
-      return {SentLivenessCheck{claim.metadata.key, claim.metadata.uid, liveness.node, /*is_node=*/true},
-              kube::get({"", "v1", "nodes"}, {"", liveness.node})};
+      return {SentLivenessCheck{claim.metadata.key, claim.metadata.uid, *liveness.node, /*is_node=*/true},
+              kube::get({"", "v1", "nodes"}, {"", *liveness.node})};
     return {SentLivenessCheck{claim.metadata.key, claim.metadata.uid, claim.spec.pod_name, /*is_node=*/false},
             kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
   });
@@ -93,10 +94,14 @@ void PodChecker::check_liveness(Entry& entry, core::KnownClaim& known, kube::Now
 
 void PodChecker::check_controller(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto silent_at = known.notes.seen.stamp + core::controller_silence;
-  if (now.mono < silent_at) entry.due.add(known, silent_at);
-  const std::string problem = now.mono < silent_at ? "" : "was not renewed by the controller that keeps it";
+  std::optional<std::string> problem;
+  if (now.mono < silent_at) {
+    entry.due.add(known, silent_at);
+  } else {
+    problem = "was not renewed by the controller that keeps it";
+  }
   if (known.notes.liveness.problem == problem) return;
-  known.notes.liveness.problem = problem;
+  known.notes.liveness.problem = std::move(problem);
   use_.claims.open(known);
 }
 
@@ -113,13 +118,13 @@ void PodChecker::on_liveness_response(Entry& entry, core::KnownClaim& known, con
   // A failed request keeps the last result, with two exceptions. If the Pod is gone, the watch of Pods ends its claim.
   // If RBAC forbids reading nodes, the Pod's result is enough: a lost node usually leaves its deletion overdue.
   const bool keeps_result = !object && !gone && !(forbidden && sent.is_node);
-  std::string problem = keeps_result ? liveness.problem : std::string{};
+  std::optional<std::string> problem = keeps_result ? liveness.problem : std::nullopt;
   if (object && sent.is_node) {
     if (core::is_unreachable(*object)) problem = "its node is unreachable";
   } else if (object && kube::text_at(*object, "metadata.uid") == known.claim.spec.pod_uid) {
-    liveness.node = kube::text_at(*object, "spec.nodeName");
-    problem = core::find_overdue_deletion(*object, interval, now.server).value_or("");
-    liveness.node_is_next = problem.empty() && !liveness.node.empty();
+    liveness.node = kube::unless_empty(kube::text_at(*object, "spec.nodeName"));
+    problem = core::find_overdue_deletion(*object, interval, now.server);
+    liveness.node_is_next = !problem && liveness.node;
   }
   if (!object) use_.journal.log(Journal::Level::debug, object.error().detail);
   liveness.next_poll = liveness.node_is_next ? now.mono : now.mono + interval;

@@ -33,7 +33,7 @@ std::string HistoryLog::advance(std::vector<HistoryEntry> entries, State state, 
     buffered_since_.reset();
   }
   // The leadership is lost. This process may have been frozen since the last advance(), so the recording ends there.
-  if (!state.leads && !recording_.empty()) {
+  if (!state.leads && recording_) {
     end_recording(out, core::stop_not_leading, last_advance_, now.server);
     buffered_since_ = last_advance_ - recording_overlap;
   }
@@ -47,14 +47,14 @@ std::string HistoryLog::advance(std::vector<HistoryEntry> entries, State state, 
       buffer(std::move(entry));
     }
   }
-  const bool could_record = state.watches && recording_.empty();
+  const bool could_record = state.watches && !recording_;
   if (could_record && !buffered_since_) buffered_since_ = now.server - recording_overlap;
   if (could_record && state.leads) begin_recording(out, now.server);
   if (heartbeat_ && now.mono >= *heartbeat_ && out.empty())
     write(out, {core::HistoryEvent::alive, now.server, {}}, /*repeated=*/false, now.server);
   // Each logged line postpones the next heartbeat. A kind without objects gets no further heartbeat after this line.
   const bool has_logged = !out.empty();
-  if (recording_.empty() || (has_logged && !state.has_objects)) {
+  if (!recording_ || (has_logged && !state.has_objects)) {
     heartbeat_.reset();
   } else if (has_logged || (!heartbeat_ && state.has_objects)) {
     heartbeat_ = now.mono + core::history_heartbeat;
@@ -69,7 +69,7 @@ std::string HistoryLog::stop(kube::WallTime now) {
 }
 
 void HistoryLog::on_dropped(kube::MonoTime now) {
-  if (!recording_.empty()) heartbeat_ = now + heartbeat_after_drop;
+  if (recording_) heartbeat_ = now + heartbeat_after_drop;
 }
 
 /// Keeps the minute before the newest entry, however old that entry is. So even after hours without a change, a new
@@ -91,8 +91,8 @@ void HistoryLog::write(std::string& out, const HistoryEntry& entry, bool repeate
   std::string fields;
   core::append_fields(fields, {.kind = kind_});
   fields += entry.fields;
-  const std::int64_t seq = recording_.empty() ? 0 : ++seq_;
-  core::append_fields(fields, {.at = entry.at, .recording = recording_, .seq = seq, .repeated = repeated});
+  const std::int64_t seq = recording_ ? ++seq_ : 0;
+  core::append_fields(fields, {.at = entry.at, .recording = recording_.value_or(""), .seq = seq, .repeated = repeated});
   out += core::history_text(entry.event, fields, now);
 }
 
@@ -113,11 +113,11 @@ void HistoryLog::begin_recording(std::string& out, kube::WallTime now) {
 }
 
 void HistoryLog::end_recording(std::string& out, const char* reason, kube::WallTime at, kube::WallTime now) {
-  if (recording_.empty()) return;
+  if (!recording_) return;
   HistoryEntry last{core::HistoryEvent::stopped, at, {}};
   core::append_fields(last.fields, {.reason = reason});
   write(out, last, /*repeated=*/false, now);
-  recording_.clear();
+  recording_.reset();
 }
 
 }  // namespace konductor::engine

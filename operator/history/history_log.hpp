@@ -45,7 +45,7 @@ class HistoryLog {
   const std::string kind_;
   const std::string process_;
   std::uint64_t recordings_ = 0;             // how many have begun
-  std::string recording_;                    // name of the recording in progress; empty: none
+  std::optional<std::string> recording_;     // name of the recording in progress
   std::int64_t seq_ = 0;                     // number of its last line
   std::optional<kube::MonoTime> heartbeat_;  // when the next one is due
   kube::WallTime last_advance_{};

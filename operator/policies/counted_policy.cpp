@@ -1,6 +1,7 @@
 #include "operator/policies/counted_policy.hpp"
 
 #include "core/model/claim_writes.hpp"
+#include "kube/values/text.hpp"
 #include "operator/claims/reasons.hpp"
 
 #include <algorithm>
@@ -220,7 +221,7 @@ void CountedPolicy::publish_verdict(Entry& entry, core::KnownClaim& known, const
   const auto round = core::has_rounds(primitive, wait) ? core::Round(known.claim.spec.round) : core::Round();
   auto verdict = core::wait_verdict(primitive, wait, round);
   if (verdict.kind == core::WaitVerdict::Kind::waiting) return;
-  if (is_surplus) verdict.warning = decided->message;
+  if (is_surplus) verdict.warning = kube::unless_empty(decided->message);
   const auto write = [&] -> Outbox::ClaimWrite {
     return {core::publish_verdict(use_.kind, known.claim, verdict, now.server)};
   };

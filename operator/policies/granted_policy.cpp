@@ -183,7 +183,7 @@ bool GrantedPolicy::bind_claims(Entry& entry, const core::Ledger& ledger, kube::
 /// Returns true if it has sent a request.
 bool GrantedPolicy::publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   const auto& primitive = *entry.primitive;
-  if (!primitive.ledger_error.empty() || use_.withholding.is_active(now.mono)) return false;
+  if (primitive.ledger_error || use_.withholding.is_active(now.mono)) return false;
   bool has_sent = false;
   for (const auto& grant : ledger.pending) {
     auto* known = use_.claims.known(grant.claim, grant.uid);

@@ -105,7 +105,7 @@ bool is_lost_reason(const std::string& reason) {
 }
 
 bool is_lost(const core::KnownClaim& known) {
-  return !known.notes.participant.gone.empty() || is_lost_reason(known.claim.status.participant_reason);
+  return known.notes.participant.gone || is_lost_reason(known.claim.status.participant_reason);
 }
 
 bool is_countable(const core::KnownClaim& known, const core::Primitive& primitive) {
@@ -130,15 +130,15 @@ void ParticipantFinder::find(Entry& entry, core::KnownClaim& known, kube::Now no
   }
   if (!search.job && !kube::is_dns_subdomain(claim.spec.pod_name))
     search.gone = "spec.pod.name is not a valid name of a Pod";
-  if (search.gone.empty()) return send_lookup(entry, known, now);
-  explain(entry, known, search.job ? job_lost : pod_lost, core::gone_message(use_.kind, search.gone), now);
+  if (!search.gone) return send_lookup(entry, known, now);
+  explain(entry, known, search.job ? job_lost : pod_lost, core::gone_message(use_.kind, *search.gone), now);
 }
 
 void ParticipantFinder::resolve_from_cache(const Entry& entry, core::KnownClaim& known) const {
   auto& search = known.notes.participant;
   if (const auto job = jobs_.find(job_cache_key(known.claim, *search.job)); job != jobs_.end()) {
     search.found = core::participant_of(pod_of(known.claim), *search.job, job->second);
-  } else if (!search.job->index.empty() && !forbidden_jobs_.message(known.claim.metadata.name.ns).empty()) {
+  } else if (!search.job->index.empty() && forbidden_jobs_.message(known.claim.metadata.name.ns)) {
     // RBAC forbids reading the Job. The completion index still identifies the Pod, unless the Job is created again.
     search.found = participant_without_job(use_.claims.of(entry.name), known.claim, *search.job);
   }
@@ -153,7 +153,7 @@ void ParticipantFinder::send_lookup(Entry& entry, core::KnownClaim& known, kube:
     return explain(entry, known, job ? jobs_forbidden : pods_forbidden,
                    fmt::format("this claim is not counted until its participant is known, and the API server refuses "
                                "the lookup: {}. Run {}, or create a new claim that names the participant in spec.{}",
-                               forbidden.message(ns), core::apply_manifests, use_.kind.participant_field),
+                               *forbidden.message(ns), core::apply_manifests, use_.kind.participant_field),
                    now);
   }
   const auto attempt = use_.outbox.try_send(Priority::end, [&] -> Outbox::Draft {
@@ -242,7 +242,7 @@ void ParticipantFinder::learn_from_job(const Entry& entry, core::KnownClaim& kno
   if (auto gone = core::find_job_deletion(owner, job)) {
     search.found = participant_of_sibling(use_.claims.of_pod(known.claim.spec.pod_uid), known.claim);
     if (!search.found) search.found = participant_without_job(claims, known.claim, owner);
-    if (!search.found) search.gone = std::move(*gone);
+    if (!search.found) search.gone = std::move(gone);
     return;
   }
   auto identity = core::identity_of(owner, *job);
@@ -260,8 +260,8 @@ void ParticipantFinder::learn_from_job(const Entry& entry, core::KnownClaim& kno
 
 std::string ParticipantFinder::explain_unresolved_participant(const core::KnownClaim& known) const {
   const auto& search = known.notes.participant;
-  if (known.notes.last_write.fails_persistently()) return known.notes.last_write.error;
-  if (!search.gone.empty()) return search.gone;
+  if (known.notes.last_write.fails_persistently()) return *known.notes.last_write.error;
+  if (search.gone) return *search.gone;
   const auto& reason = search.reason.empty() ? known.claim.status.participant_reason : search.reason;
   if (reason == pod_lost)
     return fmt::format("its pod {} was deleted before the operator could read it", known.claim.spec.pod_name);
@@ -269,8 +269,8 @@ std::string ParticipantFinder::explain_unresolved_participant(const core::KnownC
     return fmt::format("the Job of its pod {} was deleted before the operator could read it",
                        known.claim.spec.pod_name);
   const auto& forbidden = reason == jobs_forbidden ? forbidden_jobs_ : forbidden_pods_;
-  const auto refusal = forbidden.message(known.claim.metadata.name.ns);
-  return refusal.empty() ? "the API server refused the lookup; the operator tries again" : refusal;
+  return forbidden.message(known.claim.metadata.name.ns)
+      .value_or("the API server refused the lookup; the operator tries again");
 }
 
 /// Each decision calls this, so it must not scan all claims.
@@ -297,10 +297,10 @@ std::optional<core::PlanCondition> ParticipantFinder::find_counting_problem(cons
   for (const auto* known : claims) {
     const auto unwritable = use_.outbox.forbidden_writes().message(known->claim.metadata.name.ns);
     const bool explained = !known->notes.participant.reason.empty() || !known->claim.status.participant_reason.empty();
-    if (!explained && !known->notes.last_write.fails_persistently() && unwritable.empty()) continue;
+    if (!explained && !known->notes.last_write.fails_persistently() && !unwritable) continue;
     if (is_lost(*known)) ++gone;
     if (unknown == 0) {
-      const std::string cause = unwritable.empty() ? explain_unresolved_participant(*known) : unwritable;
+      const std::string cause = unwritable ? *unwritable : explain_unresolved_participant(*known);
       example = fmt::format("{}: {}", known->claim.metadata.key, cause);
     }
     ++unknown;

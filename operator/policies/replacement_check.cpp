@@ -158,7 +158,7 @@ void ReplacementCheck::on_response(const SentReplacementLookup& sent, const Resu
     last.error = object.error().detail;
     return use_.back_off.after(last.retry, object.error(), now);
   }
-  last.error.clear();
+  last.error.reset();
   const nlohmann::json* read = object ? &*object : nullptr;
   if (sent.is_job) {
     followed.evidence.job = evidence_of(read);
@@ -238,7 +238,7 @@ std::optional<core::PlanCondition> ReplacementCheck::find_problem(const Entry& e
     return core::PlanCondition{
         "Ready", core::ConditionStatus::false_, core::participants_unknown,
         fmt::format("{} is not counted, because the operator cannot find out whether its Pod was replaced: {}", key,
-                    known->notes.last_write.error)};
+                    *known->notes.last_write.error)};
   }
   return std::nullopt;
 }

@@ -181,11 +181,11 @@ void TerminatingNamespaces::on_response(Entry& entry, const SentNamespaceLookup&
     use_.back_off.after(check.retry, error, now);
     if (!is_retryable(error.code) || check.retry.failures >= kube::many_failures) {
       check.error = error.detail;
-      if (kube::is_missing_permission(error)) check.error += fmt::format(". Run {}", core::apply_manifests);
+      if (kube::is_missing_permission(error)) *check.error += fmt::format(". Run {}", core::apply_manifests);
     }
     return;
   }
-  check.error.clear();
+  check.error.reset();
   if (check.lists_pods && object && core::shows_running_pod(*object)) {
     check.lists_pods = false;  // the Pods may belong to a new namespace of this name
     check.retry = {};
@@ -202,12 +202,12 @@ void TerminatingNamespaces::on_response(Entry& entry, const SentNamespaceLookup&
 
 std::optional<core::PlanCondition> TerminatingNamespaces::find_lookup_problem(const Entry& entry) const {
   for (const auto& [ns, check] : states_[entry].by_namespace) {
-    if (check.error.empty()) continue;
+    if (!check.error) continue;
     return core::PlanCondition{
         "Ready", core::ConditionStatus::false_, core::namespace_unknown,
         fmt::format("the units that namespace {} released stay in use, because the operator cannot "
                     "check whether its Pods still run: {}",
-                    ns, check.error)};
+                    ns, *check.error)};
   }
   return std::nullopt;
 }

@@ -59,7 +59,7 @@ class TerminatingNamespaces {
     bool is_terminating = false;                      // Pods may still run in the namespace
     bool lists_pods = false;                          // the next lookup lists running Pods instead of the namespace
     kube::Retry retry = {};
-    std::string error = {};  // why lookups keep failing; empty after only a few failures
+    std::optional<std::string> error = {};  // why lookups keep failing; absent after only a few failures
   };
 
   /// The checks of one primitive, and the ledger that they match. A grant by another process invalidates them.

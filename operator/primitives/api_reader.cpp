@@ -134,8 +134,8 @@ void ApiReader::on_response(SentPage page, const Result<kube::Response>& respons
 
 void ApiReader::finish_list(const Entry& entry, const SentPage& page, std::uint64_t rv, const OnChange& on_change) {
   auto& state = states_[entry];
-  state.list_error.clear();
-  state.last_error.clear();
+  state.list_error.reset();
+  state.last_error.reset();
   const auto listed = std::exchange(state.listed, {});
   std::vector<std::pair<std::string, std::string>> gone;
   for (const auto* known : use_.claims.of(entry.name)) {
@@ -175,7 +175,7 @@ std::uint64_t ApiReader::claims_rv_at_last_get(const Entry& entry) const {
 
 std::optional<std::string> ApiReader::find_list_failure(const Entry& entry) const {
   const auto& state = states_[entry];
-  if (state.retry.failures < kube::many_failures || state.list_error.empty()) return std::nullopt;
+  if (state.retry.failures < kube::many_failures) return std::nullopt;
   return state.list_error;
 }
 

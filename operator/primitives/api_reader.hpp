@@ -34,7 +34,7 @@ class ApiReader {
   /// Call this when a write of the primitive has succeeded.
   void on_stored(const Entry& entry) {
     states_[entry].retry = {};
-    states_[entry].last_error.clear();
+    states_[entry].last_error.reset();
   }
   /// Call this when a write of the primitive has failed or met a conflict. The primitive must then be read again.
   void on_write_failed(const Entry& entry) { states_[entry].must_reread = true; }
@@ -76,8 +76,10 @@ class ApiReader {
   [[nodiscard]] std::uint64_t claims_rv_at_last_get(const Entry& entry) const;
   /// Returns the rv of the last list of claims, or 0 if the primitive has changed since that list was sent.
   [[nodiscard]] std::uint64_t list_version(const Entry& entry) const;
-  /// Returns why the last read or write of the primitive failed. Empty if a list or a write has succeeded since.
-  [[nodiscard]] const std::string& last_error(const Entry& entry) const { return states_[entry].last_error; }
+  /// Returns why the last read or write of the primitive failed, unless a list or a write has succeeded since.
+  [[nodiscard]] const std::optional<std::string>& last_error(const Entry& entry) const {
+    return states_[entry].last_error;
+  }
   /// Returns a time such that the last consistent list has all claims that were created before it.
   [[nodiscard]] kube::WallTime listed_at(const Entry& entry) const { return states_[entry].listed_at; }
   /// Returns the error if lists of the claims keep failing.
@@ -88,7 +90,7 @@ class ApiReader {
     bool must_reread = false;
     bool reading = false;  // a GET of the primitive, or a list of its claims, is in flight
     kube::Retry retry;
-    std::string last_error;
+    std::optional<std::string> last_error;
     std::optional<kube::MonoTime> sent_at;    // when the last GET of the primitive was sent
     std::optional<kube::MonoTime> absent_at;  // when a GET was sent that did not find the primitive
     std::string uid_at_last_get;              // the UID that the last successful GET found
@@ -97,8 +99,8 @@ class ApiReader {
     std::uint64_t cluster_list_rv = 0;       // of the last list of claims in all namespaces
     std::uint64_t primitive_rv_at_list = 0;  // of the primitive, when the last list was sent
     kube::WallTime listed_at{};
-    std::string list_error;        // empty if the last list of the claims succeeded
-    std::set<std::string> listed;  // UIDs of the claims on the received pages of a list in progress
+    std::optional<std::string> list_error;  // why the last list of the claims failed
+    std::set<std::string> listed;           // UIDs of the claims on the received pages of a list in progress
   };
 
   void request_page(const Entry& entry, SentPage page);

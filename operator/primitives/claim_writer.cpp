@@ -32,10 +32,10 @@ void ClaimWriter::remove(Entry& entry, core::KnownClaim& known, kube::Now now) {
 
 std::optional<std::string> ClaimWriter::find_write_failure(const core::KnownClaim& known) const {
   const auto forbidden = use_.outbox.forbidden_writes().message(known.claim.metadata.name.ns);
-  if (!forbidden.empty()) return fmt::format("{}. Fix the cause of the refusal", forbidden);
+  if (forbidden) return fmt::format("{}. Fix the cause of the refusal", *forbidden);
   const auto& write = known.notes.last_write;
   if (!write.fails_persistently()) return std::nullopt;
-  return fmt::format("{}. Fix the cause of the refusal, or delete the claim", write.error);
+  return fmt::format("{}. Fix the cause of the refusal, or delete the claim", *write.error);
 }
 
 }  // namespace konductor::engine

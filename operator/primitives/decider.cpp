@@ -54,7 +54,7 @@ Obstacles Decider::obstacles_of(const Entry& entry, kube::Now now) const {
   return {.cooling_down = now.mono < cooldown_end(entry),
           .no_free_slot = !use_.outbox.has_free_slot(Priority::grant),
           .quarantined = is_quarantined(entry),
-          .ledger_unreadable = !entry.primitive->ledger_error.empty()};
+          .ledger_unreadable = entry.primitive->ledger_error.has_value()};
 }
 
 void Decider::handle_obstacle(Entry& entry, const core::Ledger* ledger, Step step, kube::Now now) {
@@ -63,7 +63,7 @@ void Decider::handle_obstacle(Entry& entry, const core::Ledger* ledger, Step ste
   if (const auto& quarantine = states_[entry].quarantine; quarantine && step == Step::report_quarantine)
     return use_.status.report_not_ready(entry, ledger, {core::plugin_quarantined, quarantine->message}, now);
   // Of the steps for obstacles_of(), only Step::report_unreadable_ledger is left.
-  use_.status.report_not_ready(entry, ledger, {core::ledger_unreadable, entry.primitive->ledger_error}, now);
+  use_.status.report_not_ready(entry, ledger, {core::ledger_unreadable, *entry.primitive->ledger_error}, now);
 }
 
 UnknownFields::Findings Decider::check_fields(Entry& entry, const core::Ledger* ledger,
@@ -120,7 +120,7 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
   note_decision(entry, decision, now.mono);
   entry.cool_down(decision ? decision->looked_at : use_.claims.of(entry.name).size(), now.mono);
   if (decision) {
-    unavailable_.clear();
+    unavailable_.reset();
     return true;
   }
   const auto& error = decision.error();

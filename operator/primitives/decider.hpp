@@ -117,7 +117,7 @@ class Decider {
   Takeover takeover_;
   std::map<std::string, kube::MonoTime> reserved_until_;  // by namespace: the end of its last TimeSlice
   kube::MonoTime yield_until_{};                          // after a hang, the round makes no further decision
-  std::string unavailable_;  // the last logged error of an unavailable plugin; empty after a decision
+  std::optional<std::string> unavailable_;  // the last logged error of an unavailable plugin, until a decision
 };
 
 }  // namespace konductor::engine

@@ -15,9 +15,9 @@ kube::MonoTime ForbiddenTracker::next_probe(const std::string& ns, kube::MonoTim
   return std::max(found == refused_.end() ? now : found->second.probe_at, now + min_probe_interval);
 }
 
-std::string ForbiddenTracker::message(const std::string& ns) const {
+std::optional<std::string> ForbiddenTracker::message(const std::string& ns) const {
   const auto found = refused_.find(ns);
-  return found == refused_.end() ? std::string{} : found->second.message;
+  return found == refused_.end() ? std::nullopt : std::optional(found->second.message);
 }
 
 void ForbiddenTracker::begin_attempt(const std::string& ns) {

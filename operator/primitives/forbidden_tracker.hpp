@@ -4,6 +4,7 @@
 #include "kube/values/error.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 
 namespace konductor::engine {
@@ -16,8 +17,8 @@ class ForbiddenTracker {
   [[nodiscard]] bool may_send(const std::string& ns, kube::MonoTime now) const;
   /// Returns when to call may_send() again if nothing else happens. This is always later than `now`.
   [[nodiscard]] kube::MonoTime next_probe(const std::string& ns, kube::MonoTime now) const;
-  /// Returns the message of the server's 403, or an empty string if the namespace is not forbidden.
-  [[nodiscard]] std::string message(const std::string& ns) const;
+  /// Returns the message of the server's 403, or nothing if the namespace is not forbidden.
+  [[nodiscard]] std::optional<std::string> message(const std::string& ns) const;
 
   /// Call this when a request is sent. In a forbidden namespace, the request is the probe.
   void begin_attempt(const std::string& ns);

@@ -66,11 +66,11 @@ std::optional<core::PlanCondition> find_namespace_selector_problem(const core::K
                                                                    const core::Primitive& primitive) {
   const auto& refusal = namespaces.refusal();
   const bool selects = primitive.allowed.from == core::AllowedNamespaces::From::selector;
-  if (refusal.empty() || !selects || !kind.offers_namespaces()) return std::nullopt;
+  if (!refusal || !selects || !kind.offers_namespaces()) return std::nullopt;
   return core::PlanCondition{"Ready", core::ConditionStatus::false_, core::namespace_unknown,
                              fmt::format("claims of other namespaces may never be served, because the operator cannot "
                                          "read the labels that spec.allowedNamespaces selects: {}. Run {}",
-                                         refusal, core::apply_manifests)};
+                                         *refusal, core::apply_manifests)};
 }
 
 }  // namespace
@@ -118,7 +118,7 @@ void StatusWriter::report_not_ready(Entry& entry, const core::Ledger* ledger, co
   core::explain_readiness(content.shown, use_.kind, primitive, /*plan=*/nullptr);
   const auto diff = core::difference(primitive, content.shown, now.server);
   if (!diff.is_important) return entry.stall.stop();  // the status already says so
-  if (primitive.ledger_error.empty() && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
+  if (!primitive.ledger_error && !is_ledger_dropped(entry)) return write(entry, ledger, content, now);
   // A ledger that cannot be read or stored is left as it is, because a person has to look at it.
   const auto& quiet_until = states_[entry].quiet_until;
   if (quiet_until && now.mono < *quiet_until) return entry.requeue_at(*quiet_until);
@@ -163,7 +163,7 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   if (diff.empty()) status.unwritten_since.reset();
   if (!is_required && diff.empty()) {
     // No write is needed, so a missing permission no longer matters.
-    status.forbidden.clear();
+    status.forbidden.reset();
     status.hot_loop.end();
     auto& observed = use_.observed;
     // The stored status reflects the deleted objects that this decision saw, so their last states can go.
@@ -239,7 +239,7 @@ std::shared_ptr<const json> StatusWriter::on_response(Entry& entry, const SentSt
     status.own_ledger.reset();
     status.published_events.clear();
   }
-  status.forbidden.clear();
+  status.forbidden.reset();
   if (sent.with_fields) status.refused.reset();
   const auto stored = core::parse_ledger(*object);
   if (sent.ledger && (!stored || *stored != sent.ledger)) {
@@ -284,7 +284,7 @@ void StatusWriter::on_failure(const Entry& entry, const SentStatusWrite& sent, c
   use_.reader.on_write_failed(entry);
   // WriteOutcome::failed, such as a timeout, says nothing about permissions, so the last result stays.
   if (outcome != WriteOutcome::failed)
-    states_[entry].forbidden = kube::is_missing_permission(error) ? error.detail : std::string{};
+    states_[entry].forbidden = kube::is_missing_permission(error) ? std::optional(error.detail) : std::nullopt;
   if (outcome == WriteOutcome::conflict) {
     ++counters.conflicts;
   } else if (sent.with_fields && may_be_about_fields(error)) {

@@ -74,8 +74,10 @@ class StatusWriter {
     return states_[entry].dropped_ledger_uid == entry.primitive->uid;
   }
   [[nodiscard]] kube::MonoTime store_again(const Entry& entry) const { return states_[entry].store_again; }
-  /// Returns the server's message while RBAC forbids writing the status. Otherwise returns an empty string.
-  [[nodiscard]] const std::string& missing_permission(const Entry& entry) const { return states_[entry].forbidden; }
+  /// Returns the server's message while RBAC forbids writing the status.
+  [[nodiscard]] const std::optional<std::string>& missing_permission(const Entry& entry) const {
+    return states_[entry].forbidden;
+  }
 
  private:
   struct State {
@@ -85,10 +87,10 @@ class StatusWriter {
     kube::Pacer important_pacer{/*per_second=*/1, /*burst=*/5};  // for changes of the phase or a condition
     std::optional<kube::MonoTime> quiet_until;                   // pause after the server ignored a status write
     std::optional<core::RefusedStatus> refused;                  // set while the server refuses the plugin's fields
-    std::string dropped_ledger_uid;  // UID of the primitive if the server does not store its ledger
-    kube::MonoTime store_again{};    // when to try to store the ledger again
-    std::string forbidden;           // the server's message while RBAC forbids the write
-    std::string uid;                 // the primitive's UID for which `own_ledger` and `published_events` are valid
+    std::string dropped_ledger_uid;        // UID of the primitive if the server does not store its ledger
+    kube::MonoTime store_again{};          // when to try to store the ledger again
+    std::optional<std::string> forbidden;  // the server's message while RBAC forbids the write
+    std::string uid;  // the primitive's UID for which `own_ledger` and `published_events` are valid
     std::optional<core::Ledger> own_ledger;
     EventRecorder::Published published_events;
     HotLoopDetector hot_loop;

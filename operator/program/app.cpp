@@ -237,12 +237,12 @@ class App final : public core::ControllerProcess {
   [[nodiscard]] std::optional<std::string> find_readiness_problem() const override {
     std::string why;
     for (const auto& problem : connection_problems()) why += problem + "\n";
-    if (!pods_health_.why().empty()) why += fmt::format("pods: {}\n", pods_health_.why());
+    if (pods_health_.why()) why += fmt::format("pods: {}\n", *pods_health_.why());
     for (const auto& runner : runners_) {
       const auto name = runner->machine().kind().display_name();
       if (const auto problem = runner->find_problem()) {
         why += fmt::format("{}: {}\n", name, *problem);
-      } else if (pods_health_.why().empty() && !runner->machine().synced()) {
+      } else if (!pods_health_.why() && !runner->machine().synced()) {
         why += name + ": not listed yet\n";
       }
     }

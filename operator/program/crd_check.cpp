@@ -61,8 +61,8 @@ boost::asio::awaitable<std::optional<core::KindSchemas>> CrdCheck::run() {
   if (!line.empty() && line != logged_)
     spdlog::log(problem ? spdlog::level::err : spdlog::level::warn, "{}: {}", kind_.display_name(), line);
   logged_ = line;
-  // `problem_` begins as "not started". Once it is empty, the kind is served, and later problems are only logged.
-  if (!problem_.empty()) problem_ = problem.value_or("");
+  // `problem_` begins as "not started". Once it is absent, the kind is served, and later problems are only logged.
+  if (problem_) problem_ = problem;
   if (problem) co_return std::nullopt;
   co_return schemas;
 }

@@ -27,13 +27,13 @@ class CrdCheck {
   boost::asio::awaitable<std::optional<core::KindSchemas>> run();
   /// Returns true if the event shows a change of one of the kind's CRDs.
   bool note_change(const kube::ViewEvent& event);
-  /// Returns why the kind cannot be served. Empty from the first run() that found no problem.
-  [[nodiscard]] const std::string& problem() const { return problem_; }
+  /// Returns why the kind cannot be served. Returns nothing from the first run() that found no problem.
+  [[nodiscard]] const std::optional<std::string>& problem() const { return problem_; }
 
  private:
   kube::KubeClient& client_;
   const core::KindDeclaration& kind_;
-  std::string problem_ = "not started";
+  std::optional<std::string> problem_ = "not started";
   std::string logged_;                           // the last line, so that it is not repeated
   std::map<std::string, std::string> versions_;  // the last resourceVersion of each CRD
 };

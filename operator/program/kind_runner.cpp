@@ -83,16 +83,16 @@ kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
 }
 
 std::optional<std::string> KindRunner::find_problem() const {
-  if (!crds_.problem().empty()) return crds_.problem();
-  if (!primitives_.health.why().empty()) return primitives_.health.why();
-  if (!claims_.health.why().empty()) return claims_.health.why();
+  if (crds_.problem()) return crds_.problem();
+  if (primitives_.health.why()) return primitives_.health.why();
+  if (claims_.health.why()) return claims_.health.why();
   return machine_.find_missing_permission();
 }
 
 asio::awaitable<void> KindRunner::run() {
   while (!stopped_) {
     co_await read_crds();
-    if (crds_.problem().empty()) break;
+    if (!crds_.problem()) break;
     timer_.expires_after(crd_poll_interval);
     const auto await_tuple = asio::as_tuple(asio::use_awaitable);
     co_await timer_.async_wait(await_tuple);
@@ -124,7 +124,7 @@ void KindRunner::on_namespace(const kube::ViewEvent& event) {
 /// events lack the new fields, and no later event corrects them. So both watches list again.
 void KindRunner::on_crd(const kube::ViewEvent& event) {
   constexpr auto relist_delay = std::chrono::milliseconds{500};
-  if (!crds_.note_change(event) || !crds_.problem().empty()) return;
+  if (!crds_.note_change(event) || crds_.problem()) return;
   primitives_.watch.relist(relist_delay);
   claims_.watch.relist(relist_delay);
   kube::run_in_background(executor_, read_crds());
@@ -202,7 +202,7 @@ void KindRunner::set_timer() {
   const auto next_heartbeat = history_ ? history_->wake_at() : std::nullopt;
   if (next_heartbeat && (!at || *next_heartbeat < *at)) at = next_heartbeat;
   if (!at) return;
-  if (!crds_.problem().empty()) return;  // run() still uses the timer to poll the CRDs
+  if (crds_.problem()) return;  // run() still uses the timer to poll the CRDs
   // The machine returns MonoTime::min() if it has work to do at once.
   timer_.expires_at(*at == kube::MonoTime::min() ? client_.now().mono : *at + oversleep);
   timer_.async_wait([this](const boost::system::error_code& error) {

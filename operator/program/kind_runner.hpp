@@ -49,7 +49,7 @@ class KindRunner {
     kube::WatchDriver watch;
     bool is_listing = false;
 
-    [[nodiscard]] bool is_current() const { return !is_listing && health.why().empty(); }
+    [[nodiscard]] bool is_current() const { return !is_listing && !health.why(); }
   };
 
   kube::WatchDriver::Consumer feed(Sink sink, Watched& watched);

@@ -28,7 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto is_needed = [&needs](const kondctl::ActionOptions& one) {
     const auto units = kube::integer_at(kondctl::compose_change(one.fields), "spec.permits").value_or(1);
     return std::ranges::any_of(needs, [&](const jobs::Requirement& need) {
-      return need.ns == one.name_ns && need.primitive == one.name && need.units == units &&
+      return need.ns == one.name_ns.value_or("") && need.primitive == one.name && need.units == units &&
              (need.fields.empty() ? "" : need.fields.at("key")) == one.claim.identity;
     });
   };

@@ -39,7 +39,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const bool led = elector.leading();
     const auto action = elector.resume(event, now);
     if (elector.leading() && !led) expect(elector.holder() == "me", "only who is in the record leads");
-    expect(kube::visible(elector.problem()) == elector.problem(), "a problem can be shown");
+    expect(!elector.problem() || kube::visible(*elector.problem()) == *elector.problem(), "a problem can be shown");
     if (const auto* send = std::get_if<Elector::Send>(&action)) {
       expect(send->until > now.mono, "a request has time");
       expect(send->request.body.empty() || nlohmann::json::accept(send->request.body), "a record is JSON");

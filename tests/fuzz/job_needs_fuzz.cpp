@@ -36,7 +36,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   job.labels[jobs::wait_label] = "true";
   job.annotations[jobs::for_annotation] = "w/a," + text;
   const auto needs = jobs::requirements_of(job, {&kind, 1});
-  fuzz::expect(needs.all.empty() == needs.event.warning, "a list is read, or refused with a Warning");
+  fuzz::expect(needs.all.empty() == needs.has_warning(), "a list is read, or refused with a Warning");
 
   jobs::Workload pod;
   pod.type = &jobs::pod_type();
@@ -44,11 +44,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const std::string& gate : {text, text + ".sync.konductor.io/a", "w.sync.konductor.io/" + text}) {
     pod.scheduling_gates = {gate};
     const auto of_pod = jobs::requirements_of(pod, {&kind, 1});
-    fuzz::expect(of_pod.all.empty() != of_pod.event.reason.empty(), "a gate is read, or the Pod says why it waits");
+    fuzz::expect(of_pod.all.empty() == of_pod.event.has_value(), "a gate is read, or the Pod says why it waits");
   }
   pod.scheduling_gates = {"imposed.sync.konductor.io/a", "imposed.sync.konductor.io/b"};
   pod.annotations = {{pod.scheduling_gates[0], text}, {pod.scheduling_gates[1], text + ",w/a"}};
   const auto imposed = jobs::requirements_of(pod, {&kind, 1});
-  fuzz::expect(imposed.all.empty() == imposed.event.warning, "a rule's terms are read, or refused with a Warning");
+  fuzz::expect(imposed.all.empty() == imposed.has_warning(), "a rule's terms are read, or refused with a Warning");
   return 0;
 }

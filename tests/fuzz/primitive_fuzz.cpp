@@ -24,7 +24,7 @@ using nlohmann::json;
 const kube::WallTime noon{std::chrono::hours{500'000}};
 
 void check_ledger(const core::Primitive& primitive) {
-  expect(primitive.ledger_error.empty() || !primitive.ledger, "a ledger that can't be read is none");
+  expect(!primitive.ledger_error || !primitive.ledger, "a ledger that can't be read is none");
   if (!primitive.ledger) return;
   const core::Ledger& ledger = *primitive.ledger;
   const auto again = core::parse_ledger({{"status", {{"ledger", core::to_json(ledger)}}}});

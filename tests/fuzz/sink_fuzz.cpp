@@ -111,9 +111,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     sink.begin(observation);
     for (const std::string& line : fuzz::split(fuzz::text_of(data, size))) call(sink, line);
     // A breach ends up in conditions and in the log.
-    expect(sink.breach().size() <= 4096, "a breach is bounded");
-    expect(kube::visible(sink.breach()) == sink.breach(), "a breach can be shown on a terminal");
-    if (sink.breach().empty()) check_plan(sink.take_plan(), observation);
+    const std::string breach = sink.breach().value_or("");
+    expect(breach.size() <= 4096, "a breach is bounded");
+    expect(kube::visible(breach) == breach, "a breach can be shown on a terminal");
+    if (!sink.breach()) check_plan(sink.take_plan(), observation);
   }
   return 0;
 }

@@ -53,6 +53,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   core::Sink replayed(kind);
   replayed.begin(observation);
   expect(core::replay(recorder.finish(*returned), replayed.c_sink()).has_value(), "a record can be replayed");
-  expect(direct.breach().empty() == replayed.breach().empty(), "a record hides no breach, and adds none");
+  expect(direct.breach().has_value() == replayed.breach().has_value(), "a record hides no breach, and adds none");
   return 0;
 }

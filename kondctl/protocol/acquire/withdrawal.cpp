@@ -48,7 +48,7 @@ ClaimOutcome Withdrawal::outcome(const ClaimRequest& request) const {
   if (state_ != ClaimState::may_exist) return outcome;
   outcome.leaves_claim = true;
   const char* const is_or_may_be = refused_ ? "is" : "may be";
-  const std::string why = last_error_.empty() ? "no answer in time" : last_error_;
+  const std::string why = last_error_.value_or("no answer in time");
   const char* const when = request.pod ? "with its Pod" : "when its TTL is over, because nobody renews it";
   outcome.message +=
       fmt::format("; the claim {} {} left behind, because it could not be withdrawn ({}): {}; otherwise it ends {}",

@@ -38,7 +38,7 @@ class Withdrawal {
   std::string uid_;
   MonoTime until_;
   ClaimState state_ = ClaimState::may_exist;
-  std::string last_error_;
+  std::optional<std::string> last_error_;
   bool refused_ = false;  // the API server refused to delete the claim
 };
 

@@ -153,7 +153,8 @@ std::optional<Incarnation> controller_of(const json& object, const Catalogue& ca
     return Incarnation{{deployment_type, meta->ns, owner->name.substr(0, owner->name.size() - suffix.size())}, {}};
   const std::size_t slash = owner->api_version.find('/');
   const std::string group = slash == std::string::npos ? "" : owner->api_version.substr(0, slash);
-  return Incarnation{{type_name_of(owner->kind, group, catalogue), meta->ns, owner->name}, owner->uid};
+  return Incarnation{{type_name_of(owner->kind, group, catalogue), meta->ns, owner->name},
+                     kube::unless_empty(owner->uid)};
 }
 
 std::vector<std::string> creators_of(const json& pod, const Catalogue& catalogue) {
@@ -193,7 +194,7 @@ DeploymentFacts read_deployment(const json& object) {
     facts.max_unavailable = 1;
   const json* failure = kube::condition_of(object, "ReplicaFailure");
   if (failure != nullptr && text_at(*failure, "reason") == "FailedCreate")
-    facts.pod_refusal = text_at(*failure, "message");
+    facts.pod_refusal = kube::unless_empty(text_at(*failure, "message"));
   return facts;
 }
 

@@ -19,7 +19,7 @@ namespace konductor::kondctl {
 /// An object, with the UID that tells it from earlier and later objects of the same name.
 struct Incarnation {
   ObjectRef ref;
-  std::string uid;  // empty: whichever object has the name now
+  std::optional<std::string> uid;  // absent: whichever object has the name now
   bool operator==(const Incarnation&) const = default;
 };
 
@@ -30,7 +30,7 @@ struct PrimitiveFacts {
 
 struct ClaimRecord {
   ClaimSnapshot view;
-  std::optional<Incarnation> workload;  // set if `konductor jobs` manages the claim for a workload
+  std::optional<Incarnation> workload;  // set, with its UID, if `konductor jobs` manages the claim for a workload
   std::vector<std::string> inside;      // UIDs of the claims held by each `kondctl run` that started its process
   bool is_of_gate = false;              // `konductor pods` created it for a scheduling gate
   std::optional<jobs::Imposition> imposed = {};  // the rules that impose it, and their terms
@@ -81,8 +81,8 @@ struct DeploymentFacts {
   bool is_rolling = false;   // it replaces Pods by a rolling update, and is not paused
   bool is_changing = false;  // its controller has not seen the newest spec, or is recreating all Pods
   std::int64_t replicas = 0;
-  std::int64_t max_unavailable = 0;  // in Pods
-  std::string pod_refusal;           // why the API server refuses its Pods; empty: it does not
+  std::int64_t max_unavailable = 0;        // in Pods
+  std::optional<std::string> pod_refusal;  // why the API server refuses its Pods
 };
 
 /// Returns ObjectRef::type for a Kubernetes kind, such as "job". It appends the group if the name alone is ambiguous.

@@ -65,8 +65,9 @@ void evaluate_opened_pod(Graph& graph, Link& held, const PodFacts& pod, const Op
 /// Returns a string that is equal for Pods that wait for the same things for the same reasons.
 std::string wait_signature(const Graph& graph, NodeId id, const WorkloadFacts& facts) {
   const Node& pod = graph.nodes[id];
-  std::string text = fmt::format("{} {} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked,
-                                 facts.needs.event.message, fmt::join(rules_in_gates(facts.job), ", "));
+  const std::string why_idle = facts.needs.event ? facts.needs.event->message : "";
+  std::string text = fmt::format("{} {} {} {}", pod.cause ? pod.cause->reason : "", pod.is_deadlocked, why_idle,
+                                 fmt::join(rules_in_gates(facts.job), ", "));
   for (const LinkId waits : graph.open_links(id)) {
     const Link& link = graph.links[waits];
     const Node& awaited = graph.nodes[link.to];

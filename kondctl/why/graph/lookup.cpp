@@ -112,10 +112,10 @@ std::vector<NodeId> nodes_named(const Graph& graph, const ObjectRef& wanted) {
   return found;
 }
 
-/// Returns why the API server refuses an owner's Pods, or an empty string. An Event remains after its cause is fixed,
-/// so Events are ignored if the owner has Pods.
-std::string pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventory& inventory) {
-  std::string refusal;
+/// Returns why the API server refuses an owner's Pods. An Event remains after its cause is fixed, so Events
+/// are ignored if the owner has Pods.
+std::optional<std::string> pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventory& inventory) {
+  std::optional<std::string> refusal;
   inventory.each<DeploymentFacts>(Source::Content::deployments, [&](const auto&, const auto& name, const auto& facts) {
     if (owner == ObjectRef{deployment_type, name.ns, name.name}) refusal = facts.pod_refusal;
   });
@@ -124,7 +124,7 @@ std::string pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventor
   inventory.each<RefusalFacts>(Source::Content::refusals, [&](const auto&, const auto&, const RefusalFacts& event) {
     if (event.workload != owner || event.time < newest) return;
     newest = event.time;
-    refusal = event.message;
+    refusal = kube::unless_empty(event.message);
   });
   return refusal;
 }
@@ -132,12 +132,12 @@ std::string pod_refusal_of(const ObjectRef& owner, bool has_pods, const Inventor
 /// The graph learns of a controller only through its Pods. This adds a controller whose Pods the API server refuses.
 void add_refused_owner(Graph& graph, const ObjectRef& owner, const Inventory& inventory) {
   const auto known = graph.find(owner);
-  const std::string refusal = pod_refusal_of(owner, known.has_value(), inventory);
-  if (refusal.empty()) return;
+  const auto refusal = pod_refusal_of(owner, known.has_value(), inventory);
+  if (!refusal) return;
   const NodeId id = known ? *known : add_isolated_node(graph, owner, {}).node;
   graph.nodes[id].cause = Cause{core::no_pod_reason,
-                                fmt::format("{} cannot create its Pods{}", graph.label(owner), after_colon(refusal)),
-                                {how_to_admit_pods(owner, refusal)}};
+                                fmt::format("{} cannot create its Pods{}", graph.label(owner), after_colon(*refusal)),
+                                {how_to_admit_pods(owner, *refusal)}};
 }
 
 /// `is_owner`: `ref` is a controller, such as a Deployment, which kondctl knows only from the owner references of Pods.

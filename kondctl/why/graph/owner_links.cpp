@@ -40,7 +40,7 @@ void add_orphans(Graph& graph, const Snapshot& cluster) {
     if (!link.is<HoldLink>() || graph.nodes[link.to].presence != Node::Presence::missing) continue;
     const auto* record = cluster.claim_at(graph, id);
     if (record == nullptr || !record->workload) continue;
-    deleted.emplace(record->workload->uid, link.to);
+    deleted.emplace(*record->workload->uid, link.to);
     deleted.emplace(id_of(record->workload->ref), link.to);
   }
   if (deleted.empty()) return;

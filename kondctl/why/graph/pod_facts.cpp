@@ -72,7 +72,7 @@ RunningClient client_of(const Invocation& invocation, const json& pod, const jso
   client.kind = options.kind;
   const std::string& default_ns =
       invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
-  client.primitive = {options.name_ns.empty() ? default_ns : options.name_ns, options.name};
+  client.primitive = {options.name_ns.value_or(default_ns), options.name};
   client.round = options.claim.round.value_or(0);
   // Without the name of a primitive, kondctl waits for the objects that its flags list. The flags are fields of a spec.
   if (options.name.empty())
@@ -192,7 +192,7 @@ void read_scheduling_gates(const json& pod, const Catalogue& catalogue, PodFacts
   // `needs.event` is a Warning if the Pod's request is invalid, as for a misspelled scheduling gate.
   auto parsed = read_workload(pod, jobs::pod_type(), catalogue);
   if (!parsed) return;
-  const bool has_invalid_gate = opened_at.empty() && parsed->needs.event.warning;
+  const bool has_invalid_gate = opened_at.empty() && parsed->needs.has_warning();
   if (parsed->job.suspended || has_invalid_gate) {
     facts.gated = std::make_shared<const WorkloadFacts>(std::move(*parsed));
   } else if (const auto since = kube::parse_rfc3339(opened_at)) {
@@ -221,7 +221,7 @@ bool PodFacts::is_replica() const {
 PodFacts PodReader::read(const json& pod) {
   PodFacts facts;
   facts.uid = text_at(pod, "metadata.uid");
-  facts.phase = text_at(pod, "status.phase");
+  facts.phase = kube::unless_empty(text_at(pod, "status.phase"));
   facts.priority_class = text_at(pod, "spec.priorityClassName");
   facts.owner = controller_of(pod, catalogue_);
   if (!facts.owner) facts.orphan_of = creators_of(pod, catalogue_);
@@ -233,7 +233,7 @@ PodFacts PodReader::read(const json& pod) {
   read_scheduling_gates(pod, catalogue_, facts);
   if (!facts.has_ended()) read_labels(pod, catalogue_, facts);
   facts.created = time_at(pod, "metadata.creationTimestamp");
-  if (facts.phase.empty()) return facts;  // only the metadata was read, which does not show the scheduling gates
+  if (!facts.phase) return facts;  // only the metadata was read, which does not show the scheduling gates
   facts.pending = jobs::pending_cause_of(pod);
   if (facts.gated) return facts;
   if (facts.pending) facts.problem = problem_of_pending(pod, *facts.pending, /*had_turn=*/facts.opened.has_value());

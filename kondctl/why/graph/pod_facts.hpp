@@ -40,7 +40,7 @@ struct OpenedPod {
 
 struct PodFacts {
   std::string uid;
-  std::string phase;  // empty: only its metadata was read
+  std::optional<std::string> phase;  // absent: only its metadata was read
   std::optional<Incarnation> owner;
   std::vector<std::string> orphan_of;  // creators_of() the Pod, if it has no owner
   std::string priority_class;

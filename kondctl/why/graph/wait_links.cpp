@@ -176,7 +176,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
   const jobs::Workload& job = facts.job;
   if (!job.is_waiting()) return add_past_waits(graph, cluster, facts);
   // A workload that requests nothing still gets a node if `needs.event` says why, as when its request is invalid.
-  if (facts.needs.all.empty() && facts.needs.event.reason.empty()) return;
+  if (facts.needs.all.empty() && !facts.needs.event) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
   std::vector<std::pair<const jobs::Requirement*, NodeId>> needs;
   std::vector<bool> met;

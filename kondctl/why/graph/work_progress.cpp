@@ -194,7 +194,7 @@ void find_work_that_must_finish(Graph& graph, const Snapshot& cluster) {
     graph.must_finish.emplace(id_of(holder), held.from);
     for (const ObjectRef& owner : cluster.owners_above(holder)) graph.must_finish.emplace(id_of(owner), held.from);
     if (const auto* record = cluster.claim_at(graph, id); record != nullptr && record->workload)
-      holders.emplace(record->workload->uid, held.from);
+      holders.emplace(*record->workload->uid, held.from);
   }
   if (holders.empty()) return;
   for (const Node& node : graph.nodes) {

@@ -7,6 +7,7 @@
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kondctl/why/graph/imposed_rules.hpp"
 #include "kondctl/why/graph/reasons.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -46,7 +47,8 @@ std::optional<std::string> find_missing_plugin_message(const WorkloadFacts& fact
 /// so.
 std::optional<Cause> find_missing_plugin_cause(const WorkloadFacts& facts, const std::string& subject,
                                                const Catalogue& catalogue) {
-  const bool seems_wrong = facts.needs.event.reason == jobs::invalid_request && !facts.job.is_managed_by_kueue();
+  const auto& event = facts.needs.event;
+  const bool seems_wrong = event && event->reason == jobs::invalid_request && !facts.job.is_managed_by_kueue();
   if (!seems_wrong) return std::nullopt;
   const auto missing = find_missing_plugin_message(facts, catalogue);
   if (!missing) return std::nullopt;
@@ -67,9 +69,9 @@ Cause explain_stopped_worker(const ObjectRef& ref, const std::string& subject) {
 
 Cause explain_suspended_workload(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject) {
   const jobs::Workload& job = facts.job;
-  if (const auto& event = facts.needs.event; !event.reason.empty() && !job.is_managed_by_kueue())
+  if (const auto& event = facts.needs.event; event && !job.is_managed_by_kueue())
     return {jobs::invalid_request,
-            fmt::format("{} cannot start{}", subject, after_colon(event.message)),
+            fmt::format("{} cannot start{}", subject, after_colon(event->message)),
             {safe_fix("Correct it", kubectl_command("edit", ref))}};
   if (job.is_managed_by_kueue())
     return {suspended_reason,
@@ -106,7 +108,7 @@ jobs::Workload without_rules(jobs::Workload pod) {
 std::vector<Fix> fixes_for_invalid_pod(const WorkloadFacts& facts, const ObjectRef& ref, const Catalogue& catalogue) {
   const Rules rules = rules_in_gates(facts.job);
   if (rules.empty() || facts.job.too_large ||
-      jobs::requirements_of(without_rules(facts.job), catalogue.kinds).event.warning)
+      jobs::requirements_of(without_rules(facts.job), catalogue.kinds).has_warning())
     return {how_to_correct_pod(facts, ref)};
   return {ask_owner_of(rules, "No change of the Pod corrects a rule, so", "to correct it"),
           deletion_fix(ref, "The Pod keeps the old terms. So afterwards delete it, and create it again")};
@@ -115,8 +117,8 @@ std::vector<Fix> fixes_for_invalid_pod(const WorkloadFacts& facts, const ObjectR
 Cause explain_gated_pod(const WorkloadFacts& facts, const ObjectRef& ref, const std::string& subject,
                         const Catalogue& catalogue) {
   const auto& event = facts.needs.event;
-  const std::string fact = fmt::format("{} cannot start{}", subject, after_colon(event.message));
-  if (event.warning) return {jobs::invalid_request, fact, fixes_for_invalid_pod(facts, ref, catalogue)};
+  const std::string fact = fmt::format("{} cannot start{}", subject, event ? after_colon(event->message) : "");
+  if (facts.needs.has_warning()) return {jobs::invalid_request, fact, fixes_for_invalid_pod(facts, ref, catalogue)};
   // The request is valid. So another controller's scheduling gate comes first, or the stop_annotation stops the Pod.
   const auto& all = facts.job.scheduling_gates;
   const auto foreign =
@@ -238,8 +240,8 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& inca
   const auto* pod = std::get_if<PodFacts>(facts);
   // An object and a later object with the same name get separate nodes.
   const bool has_other_uid = (workload != nullptr && workload->job.uid != uid) || (pod != nullptr && pod->uid != uid);
-  const bool is_replaced = !uid.empty() && has_other_uid;
-  Node node{WorkerNode{}, ref, id_of(ref) + (is_replaced ? "@" + uid : "")};
+  const bool is_replaced = uid && has_other_uid;
+  Node node{WorkerNode{}, ref, id_of(ref) + (is_replaced ? "@" + *uid : "")};
   if (const auto known = graph.ids.find(node.id); known != graph.ids.end()) return known->second;
   if (is_replaced) {
     node.presence = Node::Presence::missing;
@@ -247,7 +249,7 @@ NodeId add_worker(Graph& graph, const Snapshot& cluster, const Incarnation& inca
   } else if (facts == nullptr && cluster.listing_for(ref) != nullptr) {
     node.presence = Node::Presence::missing;
     // A known UID shows that the object has existed.
-    node.state = uid.empty() ? "does not exist" : "has ended";
+    node.state = uid ? "has ended" : "does not exist";
   } else if (workload != nullptr) {
     node = workload_node(std::move(node), graph.label(ref), *workload, cluster.inventory.catalogue());
   } else if (pod != nullptr && pod->gated) {
@@ -267,7 +269,7 @@ NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& re
     return id;
   }
   if (!claim.spec.pod_name.empty())
-    return add_worker(graph, cluster, {{pod_type, ns, claim.spec.pod_name}, claim.spec.pod_uid});
+    return add_worker(graph, cluster, {{pod_type, ns, claim.spec.pod_name}, kube::unless_empty(claim.spec.pod_uid)});
   // Without --holder, all processes of a user on one machine are called USER@HOST. So each claim gets its own worker.
   const std::string& name = claim.spec.holder;
   const bool is_named = !name.empty() && !name.contains('@');

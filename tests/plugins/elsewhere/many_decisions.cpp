@@ -23,7 +23,7 @@ int main(int argc, char** argv) {
   for (std::uint64_t seed = 1; fault.empty() && decisions < std::stoul(argv[2]); ++seed) {
     const auto report = kondctl::verify::check_decisions(registry.kinds().front(), seed);
     decisions += report.decisions;
-    if (fault.empty()) fault = report.worlds == 0 ? "no spec is understood" : report.fault;
+    if (fault.empty()) fault = report.worlds == 0 ? "no spec is understood" : report.fault.value_or("");
   }
   std::cout << decisions << " decisions: " << (fault.empty() ? "no child was replaced" : fault) << "\n";
   return fault.empty() ? 0 : 1;

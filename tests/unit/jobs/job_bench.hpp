@@ -98,4 +98,9 @@ std::string about(const jobs::Outgoing& out);
 bool is_dry_run(const jobs::Outgoing& out);
 nlohmann::json body(const jobs::Outgoing& out);
 
+/// Returns the message of the Event, or an empty string if there is none.
+inline std::string event_message(const jobs::Requirements& found) {
+  return found.event ? found.event->message : "";
+}
+
 }  // namespace konductor::test

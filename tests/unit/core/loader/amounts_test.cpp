@@ -40,7 +40,7 @@ class Amounts : public ::testing::Test {
     EXPECT_TRUE(replay(recorder_.finish({}), sink.c_sink()));
     recorder_.begin(claims.size());
     decision_.plan = sink.take_plan();
-    return sink.breach();
+    return sink.breach().value_or("");
   }
 
   [[nodiscard]] Claim::Status status_after(const kube::Request& write) const {

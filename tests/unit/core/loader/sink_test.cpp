@@ -61,7 +61,7 @@ class Plugin {
     c().event(c().context, type, str(reason), str(message));
   }
 
-  const std::string& breach() { return sink_.breach(); }
+  std::string breach() { return sink_.breach().value_or(""); }
   core::Plan plan() { return sink_.take_plan(); }
 
  private:
@@ -143,7 +143,7 @@ std::string breach_of(const core::KindDeclaration& kind, std::size_t index, cons
   Sink sink(kind);
   sink.begin(observation);
   sink.verdict(index, &verdict);
-  return sink.breach();
+  return sink.breach().value_or("");
 }
 
 TEST(Sink, takes_a_value_with_exactly_the_grants_of_a_kind_that_gives_one) {
@@ -349,7 +349,7 @@ TEST_P(MalformedNeed, is_answered_and_breaches_nothing) {
   const auto plan = plugin.plan();
   ASSERT_EQ(plan.dependencies.size(), 1U);
   EXPECT_EQ(plan.dependencies[0].id, "n");
-  EXPECT_THAT(plan.dependencies[0].malformed, HasSubstr(GetParam().why));
+  EXPECT_THAT(plan.dependencies[0].malformed, ::testing::Optional(HasSubstr(GetParam().why)));
 }
 
 const std::string long_name(1025, 'x');

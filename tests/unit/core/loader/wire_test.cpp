@@ -145,7 +145,7 @@ std::string all_members(const Result<core::Plan>& plan) {
   for (const auto& e : plan->events) text += fmt::format("\n{} {} {}", e.warning, e.reason, e.message);
   for (const auto& n : plan->dependencies) {
     text += fmt::format("\n{} {} {} {} {} {} {} {} {} {} {}", n.id, n.group, n.version, n.plural, n.ns, n.object_name,
-                        n.label_selector, fmt::join(n.fields, ","), n.kind, n.malformed, n.owner);
+                        n.label_selector, fmt::join(n.fields, ","), n.kind, n.malformed.value_or(""), n.owner);
   }
   return text;
 }

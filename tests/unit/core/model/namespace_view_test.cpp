@@ -54,13 +54,13 @@ TEST(NamespaceView, says_which_namespace_has_other_labels) {
 
 TEST(NamespaceView, keeps_the_refusal_until_the_server_shows_the_namespaces_again) {
   NamespaceView view;
-  EXPECT_EQ(view.refusal(), "");
+  EXPECT_EQ(view.refusal(), std::nullopt);
   view.on_event({ViewEvent::Kind::failed, nullptr, {}, "no answer", Errc::timeout});
-  EXPECT_EQ(view.refusal(), "") << "this is over soon";
+  EXPECT_EQ(view.refusal(), std::nullopt) << "this is over soon";
   view.on_event({ViewEvent::Kind::failed, nullptr, {}, "cannot list namespaces", Errc::forbidden});
   EXPECT_EQ(view.refusal(), "cannot list namespaces");
   view.on_event(begin);
-  EXPECT_EQ(view.refusal(), "");
+  EXPECT_EQ(view.refusal(), std::nullopt);
 }
 
 }  // namespace

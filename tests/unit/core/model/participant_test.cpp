@@ -119,13 +119,13 @@ TEST(Participant, is_the_job_only_where_that_has_one_completion) {
   const auto why = [](const json& spec) {
     const json object = {{"metadata", {{"name", "train"}, {"uid", "job-uid"}}}, {"spec", spec}};
     const auto identity = identity_of(job, object);
-    EXPECT_EQ(participant_of(named, job, identity).id, identity.why_by_pod.empty() ? "job-uid" : "pod-uid");
+    EXPECT_EQ(participant_of(named, job, identity).id, identity.why_by_pod ? "pod-uid" : "job-uid");
     return identity.why_by_pod;
   };
-  EXPECT_EQ(why({{"completions", 1}, {"parallelism", 1}}), "");
-  EXPECT_EQ(why({{"completions", 1}, {"parallelism", 3}}), "");
-  EXPECT_EQ(why({{"parallelism", 1}}), "");
-  EXPECT_EQ(why(json::object()), "");
+  EXPECT_EQ(why({{"completions", 1}, {"parallelism", 1}}), std::nullopt);
+  EXPECT_EQ(why({{"completions", 1}, {"parallelism", 3}}), std::nullopt);
+  EXPECT_EQ(why({{"parallelism", 1}}), std::nullopt);
+  EXPECT_EQ(why(json::object()), std::nullopt);
   EXPECT_EQ(why({{"completions", 5}}), "Job train has 5 completions without indexes");
   EXPECT_EQ(why({{"completions", 0}}), "Job train has 0 completions without indexes");
   EXPECT_EQ(why({{"parallelism", 2}}), "Job train does not set spec.completions");
@@ -175,7 +175,7 @@ TEST(Participant, of_a_job_that_is_gone_is_not_known) {
     const json object = {{"metadata", {{"name", "train"}, {"uid", uid}}}, {"spec", {{"completions", 1}}}};
     return find_job_deletion(job, &object).value_or("");
   };
-  EXPECT_EQ(why("job-uid"), "");
+  EXPECT_EQ(why("job-uid"), std::nullopt);
   EXPECT_EQ(why("x"), "Job train was deleted, and a new one has its name");
   EXPECT_EQ(find_job_deletion(job, nullptr), "Job train was deleted before the operator could read it");
 }

@@ -24,7 +24,7 @@ const kube::NamespacedName first{"ns", "first"};
 const kube::NamespacedName second{"ns", "second"};
 
 Dependency one_object(const std::string& name) {
-  return {"id-" + name, "", "v1", "configmaps", "", name, "", {"data.open", "metadata.name"}, "", ""};
+  return {"id-" + name, "", "v1", "configmaps", "", name, "", {"data.open", "metadata.name"}};
 }
 
 Dependency of_kind(const std::string& kind, const std::string& name) {
@@ -32,7 +32,7 @@ Dependency of_kind(const std::string& kind, const std::string& name) {
 }
 
 Dependency selected() {
-  return {"jobs", "batch", "v1", "jobs", "elsewhere", "", "app=x", {"status.succeeded"}, "", ""};
+  return {"jobs", "batch", "v1", "jobs", "elsewhere", "", "app=x", {"status.succeeded"}};
 }
 
 json object(const std::string& name, const json& data, const std::string& uid = {}) {

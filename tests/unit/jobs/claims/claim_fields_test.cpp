@@ -54,7 +54,7 @@ Workload job(const StringMap& annotations) {
 
 std::string summary_of(const Workload& workload) {
   const Requirements found = requirements_of(workload, kinds);
-  std::string text = found.event.message;
+  std::string text = found.event ? found.event->message : "";
   for (const auto& requirement : found.all)
     for (const auto& [name, value] : requirement.fields) text.append(name).append("=").append(value).append(";");
   for (const auto& setting : found.overruled) text += " not " + setting;

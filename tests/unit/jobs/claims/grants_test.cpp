@@ -82,7 +82,7 @@ TEST(JobGrants, take_the_fields_of_a_claim_from_annotations) {
   const auto read = [&kinds](const Annotations& annotations) {
     const auto needs =
         jobs::requirements_of(*jobs::parse_workload(JobObject{.annotations = annotations}.object()), kinds);
-    if (needs.all.empty()) return needs.event.message;
+    if (needs.all.empty()) return event_message(needs);
     std::string text;
     for (const auto& [name, value] : needs.all.front().fields) text += name + "=" + value + ";";
     return text;
@@ -107,7 +107,7 @@ TEST(JobGrants, name_annotations_that_are_for_another_kind) {
 TEST(JobGrants, name_a_label_that_is_spelled_like_a_scheduling_gate) {
   const std::vector kinds = {widgets()};
   JobObject job{.labels = {{"widget.sync.konductor.io/db", "true"}}};
-  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(job.object()), kinds).event.message,
+  EXPECT_THAT(event_message(jobs::requirements_of(*jobs::parse_workload(job.object()), kinds)),
               testing::HasSubstr("write sync.konductor.io/widget: db"));
   job.labels.emplace_back("sync.konductor.io/widget", "w");
   const auto needs = jobs::requirements_of(*jobs::parse_workload(job.object()), kinds);
@@ -125,7 +125,7 @@ TEST(JobGrants, are_refused_if_the_pods_cannot_be_told_the_value) {
   EXPECT_EQ(nlohmann::json::parse(start.body)["spec"]["template"]["metadata"]["annotations"]["sync.konductor.io/seat"],
             "7a");
   job.was_started = true;
-  EXPECT_THAT(jobs::requirements_of(job, kinds).event.message, testing::HasSubstr("the Job was started before"));
+  EXPECT_THAT(event_message(jobs::requirements_of(job, kinds)), testing::HasSubstr("the Job was started before"));
 }
 
 TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_last) {
@@ -142,7 +142,7 @@ TEST(JobGrants, are_asked_with_the_reporting_kind_first_and_the_consuming_kind_l
   for (const auto& need : requirements_of("a/x, b/x, c/x").all) order += need.kind->display_name();
   EXPECT_EQ(order, "cba");
   EXPECT_EQ(requirements_of("a/x, a/y").all.size(), 2U);
-  EXPECT_THAT(requirements_of("c/x, c/y").event.message, testing::HasSubstr("can have only one of them"));
+  EXPECT_THAT(event_message(requirements_of("c/x, c/y")), testing::HasSubstr("can have only one of them"));
 }
 
 }  // namespace

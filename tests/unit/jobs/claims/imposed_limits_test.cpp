@@ -30,7 +30,7 @@ json ruled(json object, const std::vector<std::string>& rules) {
 }
 
 std::string summary_of(const jobs::Requirements& found) {
-  std::string text = found.event.message;
+  std::string text = event_message(found);
   for (const auto& need : found.all) {
     text += fmt::format("{}{}={}", text.empty() ? "" : "; ", to_string(need), need.units);
     for (const auto& [name, value] : need.fields) text += fmt::format(",{}={}", name, value);
@@ -95,8 +95,8 @@ TEST(ImposedLimit, keeps_the_pod_gated_and_names_the_rule_that_cannot_work) {
       {ruled(pod({gate}, {{"timeout", "1h"}}), {"widget/w"}), "activeDeadlineSeconds"}};
   for (const auto& [object, words] : cases) {
     const auto found = needs(object);
-    EXPECT_TRUE(found.all.empty() && found.event.warning) << words;
-    EXPECT_THAT(found.event.message, HasSubstr(words));
+    EXPECT_TRUE(found.all.empty() && found.has_warning()) << words;
+    EXPECT_THAT(event_message(found), HasSubstr(words));
   }
 }
 
@@ -156,7 +156,7 @@ TEST(DryRunOfStart, marks_an_imposed_claim_as_the_real_start_does) {
 TEST(PodLabel, that_is_malformed_is_quoted_in_the_warning) {
   json object = pod({jobs::malformed_label_gate});
   object["metadata"]["labels"][jobs::pod_gate_label] = "api-quota";
-  EXPECT_THAT(needs(object).event.message, HasSubstr("label konductor.io/pod-gate is \"api-quota\": write KIND.NAME"));
+  EXPECT_THAT(event_message(needs(object)), HasSubstr("label konductor.io/pod-gate is \"api-quota\": write KIND.NAME"));
 }
 
 }  // namespace

@@ -71,7 +71,7 @@ TEST(Requirements, come_from_the_label_of_any_declared_kind) {
   for (const auto& [job, expected] : cases) {
     const auto found = needs(job, kinds);
     EXPECT_EQ(shown(found), expected);
-    EXPECT_EQ(found.event.reason, "") << found.event.message;
+    EXPECT_FALSE(found.event) << event_message(found);
   }
 }
 
@@ -117,9 +117,9 @@ TEST(Requirements, that_are_wrong_are_refused_with_the_name_of_the_label_or_anno
   for (const auto& [job, message] : cases) {
     const auto found = needs(job, kinds);
     EXPECT_TRUE(found.all.empty()) << message;
-    EXPECT_TRUE(found.event.warning) << message;
-    EXPECT_EQ(found.event.reason, "InvalidRequest");
-    EXPECT_THAT(found.event.message, HasSubstr(message));
+    EXPECT_TRUE(found.has_warning()) << message;
+    EXPECT_EQ(found.event.value().reason, "InvalidRequest");
+    EXPECT_THAT(event_message(found), HasSubstr(message));
   }
 }
 
@@ -131,7 +131,7 @@ TEST(Requirements, must_be_in_the_namespace_of_the_job_if_the_kind_cannot_be_sha
     const auto found = needs(
         {.labels = {{"sync.konductor.io/wait", "true"}}, .annotations = {{"sync.konductor.io/for", list}}}, kinds);
     EXPECT_TRUE(found.all.empty()) << list;
-    EXPECT_THAT(found.event.message, HasSubstr(kind.names.singular + " must be in the Job's own namespace"));
+    EXPECT_THAT(event_message(found), HasSubstr(kind.names.singular + " must be in the Job's own namespace"));
   }
 }
 
@@ -148,7 +148,7 @@ TEST(Requirements, are_none_for_a_job_that_runs_no_pods) {
     object["spec"][field] = 0;
     const auto found = jobs::requirements_of(*jobs::parse_workload(object), kinds);
     EXPECT_TRUE(found.all.empty()) << field;
-    EXPECT_FALSE(found.event.warning);
+    EXPECT_FALSE(found.has_warning());
   }
 }
 
@@ -170,7 +170,7 @@ TEST(Requirements, name_the_round_if_the_kind_has_rounds) {
   ASSERT_EQ(found.all.size(), 1U);
   EXPECT_EQ(found.all.front().round, 3);
   const auto wrong = needs({.annotations = {{"sync.konductor.io/lap", "last"}}}, kinds);
-  EXPECT_THAT(wrong.event.message, HasSubstr("annotation sync.konductor.io/lap is \"last\""));
+  EXPECT_THAT(event_message(wrong), HasSubstr("annotation sync.konductor.io/lap is \"last\""));
 }
 
 TEST(Requirements, count_no_more_pods_than_a_job_has_completions) {
@@ -189,7 +189,7 @@ TEST(Requirements, are_refused_for_a_job_whose_pods_cannot_be_found) {
   object["spec"]["manualSelector"] = true;
   const auto found = jobs::requirements_of(*jobs::parse_workload(object), kinds);
   EXPECT_TRUE(found.all.empty());
-  EXPECT_THAT(found.event.message, HasSubstr("spec.manualSelector"));
+  EXPECT_THAT(event_message(found), HasSubstr("spec.manualSelector"));
 }
 
 // A plugin with a lifetime of its own could end the claim while the Job runs.
@@ -198,7 +198,7 @@ TEST(Requirements, are_refused_for_a_kind_whose_claims_cannot_last_until_they_ar
   kind.own_lifetime = true;
   const auto found = needs({}, {kind});
   EXPECT_TRUE(found.all.empty());
-  EXPECT_THAT(found.event.message, HasSubstr("a Job cannot hold the kind widget"));
+  EXPECT_THAT(event_message(found), HasSubstr("a Job cannot hold the kind widget"));
 }
 
 }  // namespace

@@ -89,7 +89,7 @@ TEST(ClosedPrimitive, is_taken_if_a_job_lists_it_as_a_dependency) {
       else
         taken.insert(to_string(one) + "; ");
     }
-    EXPECT_EQ(std::accumulate(taken.begin(), taken.end(), own), expected) << found.event.message;
+    EXPECT_EQ(std::accumulate(taken.begin(), taken.end(), own), expected) << event_message(found);
   }
 }
 
@@ -98,7 +98,7 @@ TEST(ClosedPrimitive, may_be_in_both_lists) {
   job.annotations.emplace_back("sync.konductor.io/after", "door/d");
   const auto all = kinds();
   const auto found = jobs::requirements_of(*jobs::parse_workload(job.object()), all);
-  EXPECT_EQ(found.all.size(), 1U) << found.event.message;
+  EXPECT_EQ(found.all.size(), 1U) << event_message(found);
   EXPECT_FALSE(found.nothing_taken);
 }
 

@@ -13,8 +13,8 @@ std::string said(const JobObject& object, const std::vector<KeptTicket>& tickets
   std::vector<jobs::ManagedClaim> claims;
   for (const auto& ticket : tickets) claims.push_back(*jobs::parse_managed_claim(ticket.object(), kinds.front()));
   const auto remark = jobs::explain(job, claims, jobs::requirements_of(job, kinds)).event;
-  if (remark.reason.empty()) return {};
-  return (remark.warning ? "Warning " : "Normal ") + remark.reason + ": " + remark.message;
+  if (!remark) return {};
+  return (remark->warning ? "Warning " : "Normal ") + remark->reason + ": " + remark->message;
 }
 
 TEST(Remark, says_why_a_job_waits_and_what_is_wrong) {

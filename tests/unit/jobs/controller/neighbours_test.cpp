@@ -107,7 +107,7 @@ TEST(LargePod, still_waits_for_other_gates_if_most_are_dropped) {
   const std::vector kinds = {widgets()};
   const auto needs = jobs::requirements_of(pod, kinds);
   EXPECT_THAT(needs.all, IsEmpty());
-  EXPECT_THAT(needs.event.message, HasSubstr("must first remove the scheduling gate g0"));
+  EXPECT_THAT(event_message(needs), HasSubstr("must first remove the scheduling gate g0"));
 }
 
 TEST(LargeClaim, is_kept_without_its_long_strings) {

@@ -30,7 +30,7 @@ TEST(GatedPod, needs_what_its_gates_and_lists_name_and_not_its_labels) {
 
 TEST(GatedPod, takes_its_list_behind_any_gate_of_ours) {
   const auto found = needs(pod({gate}, {{"for", "widget/x"}}));
-  ASSERT_EQ(found.all.size(), 2U) << found.event.message;
+  ASSERT_EQ(found.all.size(), 2U) << event_message(found);
   EXPECT_EQ(to_string(found.all.back()), "widget x");
 }
 
@@ -53,8 +53,8 @@ TEST(GatedPod, is_told_what_to_write_instead) {
       {pod({gate, "lock.sync.konductor.io/l"}, {{"until", "Ready"}}), "must hold lock l for as long as it runs"}};
   for (const auto& [object, words] : cases) {
     const auto found = needs(object);
-    EXPECT_TRUE(found.all.empty() && found.event.warning) << words;
-    EXPECT_THAT(found.event.message, HasSubstr(words));
+    EXPECT_TRUE(found.all.empty() && found.has_warning()) << words;
+    EXPECT_THAT(event_message(found), HasSubstr(words));
   }
 }
 
@@ -82,13 +82,13 @@ TEST(GatedPod, does_not_wait_for_a_later_gate_and_leaves_it_closed) {
   EXPECT_EQ(jobs::requirements_of(last, all).all.size(), 1U);
   EXPECT_EQ(json::parse(jobs::start_workload(last, {}, {}, {}).body)["spec"].dump(),
             R"({"schedulingGates":[{"name":"Last"}]})");
-  EXPECT_THAT(jobs::requirements_of(*jobs::parse_workload(pod({"Last", "First", gate}), type), all).event.message,
+  EXPECT_THAT(event_message(jobs::requirements_of(*jobs::parse_workload(pod({"Last", "First", gate}), type), all)),
               testing::EndsWith("gate First"));
 }
 
 TEST(GatedPod, names_its_blocking_gates_in_the_form_that_every_release_reads) {
   const std::string message = "another controller must first remove the scheduling gate A and B";
-  EXPECT_EQ(needs(pod({"A", "B", gate})).event.message, message);
+  EXPECT_EQ(event_message(needs(pod({"A", "B", gate}))), message);
   auto read =
       *jobs::parse_workload(pod({"A", "B", "Last", gate}, {{"waiting", "Waiting: " + message}}), jobs::pod_type());
   jobs::hide_later_gates(read);
@@ -119,7 +119,7 @@ TEST(GatedPod, reads_a_grant_again_that_is_older_than_its_own_last_change) {
 TEST(GatedPod, does_not_lose_the_item_of_its_job) {
   json object = pod({"lock.sync.konductor.io/l"}, {{"item", "gpu-0"}});
   object["metadata"]["labels"]["batch.kubernetes.io/controller-uid"] = "x";
-  EXPECT_THAT(needs(object).event.message, HasSubstr("would overwrite it"));
+  EXPECT_THAT(event_message(needs(object)), HasSubstr("would overwrite it"));
 }
 
 TEST(GatedPod, does_not_start_with_a_grant_that_expires) {

@@ -50,7 +50,7 @@ struct WorkloadBench {
   }
   [[nodiscard]] std::string remark() const {
     const auto event = jobs::explain(job(), claims, jobs::requirements_of(job(), kinds)).event;
-    return event.reason.empty() ? "" : event.reason + ": " + event.message;
+    return event ? event->reason + ": " + event->message : "";
   }
   void write(const kube::Request& request) { object.merge_patch(json::parse(request.body)); }
   void start() { write(jobs::resume_workload(job(), claims)); }

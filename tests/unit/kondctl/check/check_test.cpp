@@ -310,7 +310,7 @@ TEST(CheckFlags, try_never_waits_and_refuses_grants_that_leave_a_trace) {
   const auto tried =
       std::get<CheckOptions>(std::get<Invocation>(typed({"check", "--try", " Widget/team/w "}, kinds[0])).options)
           .trial.value();
-  EXPECT_EQ(tried.name_ns + "/" + tried.name, "team/w");
+  EXPECT_EQ(tried.name_ns.value() + "/" + tried.name, "team/w");
   EXPECT_FALSE(tried.claim.wait);
   EXPECT_EQ(tried.claim.priority, -1000000);
   kinds[0].mode = core::Mode::counted;

@@ -215,7 +215,7 @@ TEST(CommandLine, shows_everything_a_kind_or_an_object) {
 TEST(CommandLine, gives_each_command_its_own_options) {
   const auto waiting = std::get<WaitingListOptions>(must_accept("status widget ns/q --waiting").options);
   EXPECT_EQ(waiting.target.kind, &kinds()[0]);
-  EXPECT_EQ(waiting.target.name_ns + "/" + waiting.target.name, "ns/q");
+  EXPECT_EQ(waiting.target.name_ns.value() + "/" + waiting.target.name, "ns/q");
   EXPECT_TRUE(std::get<WaitingListOptions>(must_accept("status -A --waiting").options).scope.all_namespaces);
   EXPECT_EQ(std::get<WhyOptions>(must_accept("why job a").options).object, "job/a");
   EXPECT_EQ(std::get<TopOptions>(must_accept("top --filter x").options).filter, "x");
@@ -250,7 +250,7 @@ TEST(CommandLine, hands_over_to_a_named_successor_or_to_the_next_in_line) {
   const auto pass = action_of(got("widget pass q --to job-8 --holder job-7 --timeout 5s"));
   EXPECT_EQ(pass.claim.to, "job-8");
   EXPECT_EQ(pass.claim.holder, "job-7");
-  EXPECT_EQ(action_of(got("widget quit q --claim q-1")).claim.to, "");
+  EXPECT_EQ(action_of(got("widget quit q --claim q-1")).claim.to, std::nullopt);
   EXPECT_THAT(std::get<EarlyExit>(got("widget pass q")).err, HasSubstr("--to"));
   EXPECT_THAT(std::get<EarlyExit>(got("widget quit q --to job-8")).err, HasSubstr("--to"));
   const std::vector<std::string> empty{"widget", "pass", "q", "--to", ""};

@@ -28,6 +28,7 @@ using nlohmann::json;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
+using testing::Optional;
 
 Error not_understood() {
   return {Errc::invalid, "no such bench"};
@@ -121,6 +122,11 @@ TEST(VerifySchema, generated_values_fit_their_schema) {
   }
 }
 
+/// Returns the fault without its details, or an empty string if there is no fault.
+std::string broken_rule(const DecisionReport& report) {
+  return report.fault ? report.fault->substr(0, report.fault->find(':')) : "";
+}
+
 TEST(VerifyDecisions, finds_grants_beyond_the_limit_that_the_facts_state) {
   struct Case {
     std::int64_t limit;  // a bench has three seats
@@ -136,8 +142,9 @@ TEST(VerifyDecisions, finds_grants_beyond_the_limit_that_the_facts_state) {
       facts.usage = {true, test.limit, test.counts_holders ? holders : 5};
       return facts;
     };
-    const std::string fault = check_decisions(kind, 1, R"({"seats": 3})").fault;
-    EXPECT_EQ(fault.substr(0, fault.find(':')), test.is_fault ? "decide grants beyond its limit" : "") << test.limit;
+    EXPECT_EQ(broken_rule(check_decisions(kind, 1, R"({"seats": 3})")),
+              test.is_fault ? "decide grants beyond its limit" : "")
+        << test.limit;
   }
 }
 
@@ -150,8 +157,8 @@ TEST(VerifyDecisions, finds_grants_beyond_the_scale_of_a_kind_without_facts) {
     if (plan) plan->status = json({{"inUse", json::parse(*plan->status)["used"]}}).dump();
     return plan;
   };
-  EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 3, "limit": 2})").fault, HasSubstr("3 of 2 are in use"));
-  EXPECT_EQ(check_decisions(kind, 1, R"({"seats": 3, "limit": 3})").fault, "");
+  EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 3, "limit": 2})").fault, Optional(HasSubstr("3 of 2 are in use")));
+  EXPECT_EQ(check_decisions(kind, 1, R"({"seats": 3, "limit": 3})").fault, std::nullopt);
 }
 
 DecisionReport report_with(const std::function<void(const Observation&, Plan&)>& spoil) {
@@ -166,7 +173,7 @@ DecisionReport report_with(const std::function<void(const Observation&, Plan&)>&
 
 TEST(VerifyDecisions, passes_a_good_kind_with_the_same_worlds_for_a_seed) {
   const DecisionReport report = check_decisions(bench(), 7);
-  EXPECT_EQ(report.fault, "");
+  EXPECT_EQ(report.fault, std::nullopt);
   EXPECT_GT(report.worlds, 10U);
   EXPECT_EQ(check_decisions(bench(), 7).decisions, report.decisions);
 }
@@ -189,8 +196,7 @@ TEST(VerifyDecisions, finds_grant_of_kind_that_closes_although_it_rarely_closes)
     };
     const DecisionReport report = check_decisions(kind, 1);
     EXPECT_TRUE(report.was_closed);
-    EXPECT_EQ(report.fault.substr(0, report.fault.find(':')),
-              is_faulty ? R"(decide grants while status.phase is "Wet")" : "");
+    EXPECT_EQ(broken_rule(report), is_faulty ? R"(decide grants while status.phase is "Wet")" : "");
   }
 }
 
@@ -220,9 +226,9 @@ constexpr std::int64_t far_future = std::numeric_limits<std::int64_t>::max();
 TEST(VerifyDecisions, checks_the_limit_of_a_kind_that_grants_only_later) {
   for (const auto& [hours, interval] : {std::pair{14, far_future}, {300 * 24, far_future}, {40, one_hour}}) {
     const KindDeclaration kind = late_bench(first_decision + hours * one_hour, interval);
-    EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 2})").fault, HasSubstr("2 of 1 are in use")) << hours;
+    EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 2})").fault, Optional(HasSubstr("2 of 1 are in use"))) << hours;
     const DecisionReport correct = check_decisions(kind, 1, R"({"seats": 1})");
-    EXPECT_EQ(correct.fault, "") << hours;
+    EXPECT_EQ(correct.fault, std::nullopt) << hours;
     EXPECT_GT(correct.grants, 0U) << hours;
   }
 }
@@ -240,7 +246,7 @@ TEST(VerifyDecisions, checks_the_limit_of_grants_that_come_a_moment_after_their_
     }
     return plan;
   };
-  EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 2})").fault, HasSubstr("2 of 1 are in use"));
+  EXPECT_THAT(check_decisions(kind, 1, R"({"seats": 2})").fault, Optional(HasSubstr("2 of 1 are in use")));
 }
 
 TEST(VerifyDecisions, counts_no_grant_and_stays_in_this_decade_if_a_kind_asks_for_the_end_of_time) {
@@ -251,7 +257,7 @@ TEST(VerifyDecisions, counts_no_grant_and_stays_in_this_decade_if_a_kind_asks_fo
     return decide(seen);
   };
   const DecisionReport report = check_decisions(kind, 1);
-  EXPECT_EQ(report.fault, "");
+  EXPECT_EQ(report.fault, std::nullopt);
   EXPECT_EQ(report.grants, 0U);
   EXPECT_LT(latest, first_decision + one_hour * 24 * 366 * 10);
 }
@@ -280,7 +286,7 @@ TEST(VerifyDecisions, names_a_rounded_integer_and_finds_a_fault_only_if_the_kind
     const DecisionReport report = report_with([writes_once](const Observation& seen, Plan& plan) {
       if (!writes_once || seen.state == "{}") plan.state = R"({"hash": 12345678901234567890})";
     });
-    EXPECT_EQ(report.fault.substr(0, report.fault.find(':')), writes_once ? "" : "decide never comes to rest");
+    EXPECT_EQ(broken_rule(report), writes_once ? "" : "decide never comes to rest");
     EXPECT_EQ(report.rounded.value_or(RoundedInteger{}).path, "status.state.hash");
   }
 }
@@ -288,7 +294,7 @@ TEST(VerifyDecisions, names_a_rounded_integer_and_finds_a_fault_only_if_the_kind
 TEST(VerifyDecisions, finds_a_static_variable) {
   int calls = 0;
   EXPECT_THAT(report_with([&calls](const Observation&, Plan& plan) { plan.look_again_at = ++calls; }).fault,
-              HasSubstr("two answers to the same input"));
+              Optional(HasSubstr("two answers to the same input")));
 }
 
 TEST(VerifyDecisions, finds_grants_after_its_own_result) {
@@ -296,7 +302,7 @@ TEST(VerifyDecisions, finds_grants_after_its_own_result) {
     if (plan.verdicts.size() > 1) plan.verdicts.pop_back();
   };
   const DecisionReport report = report_with(one_at_a_time);
-  EXPECT_THAT(report.fault, HasSubstr("grants more when it sees its own result"));
+  EXPECT_THAT(report.fault, Optional(HasSubstr("grants more when it sees its own result")));
   EXPECT_THAT(report.input, HasSubstr(R"("seats":)"));
 }
 
@@ -304,30 +310,31 @@ TEST(VerifyDecisions, finds_a_state_or_status_that_never_comes_to_rest) {
   const auto counts = [](const Observation& seen, Plan& plan) {
     plan.state = json({{"calls", json::parse(seen.state).value("calls", 0) + 1}}).dump();
   };
-  EXPECT_THAT(report_with(counts).fault, HasSubstr("never comes to rest"));
+  EXPECT_THAT(report_with(counts).fault, Optional(HasSubstr("never comes to rest")));
   const auto shows_time = [](const Observation& seen, Plan& plan) { plan.status = json({{"used", seen.now}}).dump(); };
-  EXPECT_THAT(report_with(shows_time).fault, HasSubstr("with time alone"));
+  EXPECT_THAT(report_with(shows_time).fault, Optional(HasSubstr("with time alone")));
 }
 
 TEST(VerifyDecisions, finds_a_deadline_that_stays_in_the_past) {
   const auto late = [](const Observation& seen, Plan& plan) { plan.look_again_at = seen.now - 1; };
-  EXPECT_THAT(report_with(late).fault, HasSubstr("a time that has passed"));
+  EXPECT_THAT(report_with(late).fault, Optional(HasSubstr("a time that has passed")));
 }
 
 TEST(VerifyDecisions, finds_a_status_that_does_not_fit) {
   const auto fault_of = [](const std::string& status) {
     return report_with([&status](const Observation&, Plan& plan) { plan.status = status; }).fault;
   };
-  EXPECT_THAT(fault_of(R"({"used": "1"})"), HasSubstr(R"(status.used is "1", but the schema wants the type integer)"));
-  EXPECT_THAT(fault_of(R"({"phase": "Full"})"), HasSubstr(R"(wants one of ["Free"])"));
-  EXPECT_THAT(fault_of(R"({"free": 1})"), HasSubstr("the schema has no field status.free"));
-  EXPECT_EQ(fault_of(R"({"used": null})"), "");
+  EXPECT_THAT(fault_of(R"({"used": "1"})"),
+              Optional(HasSubstr(R"(status.used is "1", but the schema wants the type integer)")));
+  EXPECT_THAT(fault_of(R"({"phase": "Full"})"), Optional(HasSubstr(R"(wants one of ["Free"])")));
+  EXPECT_THAT(fault_of(R"({"free": 1})"), Optional(HasSubstr("the schema has no field status.free")));
+  EXPECT_EQ(fault_of(R"({"used": null})"), std::nullopt);
 }
 
 TEST(VerifyDecisions, finds_rubbish_that_is_understood) {
   KindDeclaration kind = bench();
   kind.decide = [](const Observation&) -> Result<Plan> { return Plan{}; };
-  EXPECT_THAT(check_decisions(kind, 1).fault, HasSubstr("accepts a wrong type in spec.seats"));
+  EXPECT_THAT(check_decisions(kind, 1).fault, Optional(HasSubstr("accepts a wrong type in spec.seats")));
 }
 
 TEST(VerifyDecisions, finds_its_own_state_not_understood) {
@@ -338,7 +345,7 @@ TEST(VerifyDecisions, finds_its_own_state_not_understood) {
     plan.state = R"({"a": 1})";
     return plan;
   };
-  EXPECT_THAT(check_decisions(kind, 1).fault, HasSubstr("but not after its own decisions"));
+  EXPECT_THAT(check_decisions(kind, 1).fault, Optional(HasSubstr("but not after its own decisions")));
 }
 
 TEST(VerifyDecisions, checks_nothing_until_it_has_a_spec_that_is_understood) {
@@ -352,7 +359,7 @@ TEST(VerifyDecisions, checks_nothing_until_it_has_a_spec_that_is_understood) {
   EXPECT_EQ(generated.refusal, "no such bench");
   const DecisionReport given = check_decisions(kind, 1, R"({"seats": 2, "planks": [{"wood": "oak"}]})");
   EXPECT_GT(given.worlds, 0U);
-  EXPECT_EQ(given.fault, "");
+  EXPECT_EQ(given.fault, std::nullopt);
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ std::string read_as_flag(const std::string& list) {
   std::vector<std::string> all;
   for (const ActionOptions& one : std::get<Invocation>(line).if_action()->with) {
     const nlohmann::json spec = compose_change(one.fields).value("spec", nlohmann::json::object());
-    all.push_back(claim_in_short({one.name_ns, one.name}, spec.value("size", 1), spec));
+    all.push_back(claim_in_short({one.name_ns.value_or(""), one.name}, spec.value("size", 1), spec));
   }
   return fmt::to_string(fmt::join(all, "; "));
 }
@@ -63,7 +63,7 @@ std::string read_as_annotation(const std::string& list) {
   std::vector<std::string> all;
   for (const jobs::Requirement& one : found.all)
     all.push_back(claim_in_short({one.ns, one.primitive}, one.units, nlohmann::json(one.fields)));
-  return found.event.message + fmt::to_string(fmt::join(all, "; "));
+  return (found.event ? found.event->message : "") + fmt::to_string(fmt::join(all, "; "));
 }
 
 TEST(ClaimList, means_the_same_in_the_flag_and_in_the_annotation) {

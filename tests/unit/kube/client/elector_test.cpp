@@ -47,14 +47,14 @@ TEST_F(ElectorTest, says_that_the_namespace_is_missing_until_it_is_there) {
   const auto told = testing::AllOf(testing::HasSubstr("namespaces sys"), testing::HasSubstr("create that namespace"));
   resume(Elector::Started{});
   answered();
-  EXPECT_EQ(elector.problem(), "") << "that there is no record yet is no trouble";
+  EXPECT_EQ(elector.problem(), std::nullopt) << "that there is no record yet is no trouble";
   EXPECT_EQ(resume(Elector::ResponseReceived{server.not_found("namespaces", "sys")}), "wait 2000");
-  EXPECT_THAT(elector.problem(), told);
+  EXPECT_THAT(elector.problem(), testing::Optional(told));
   EXPECT_EQ(waited(), "GET");
   EXPECT_EQ(answered(), "POST");
-  EXPECT_THAT(elector.problem(), told) << "else the log would say it every two seconds";
+  EXPECT_THAT(elector.problem(), testing::Optional(told)) << "else the log would say it every two seconds";
   answered();
-  EXPECT_EQ(elector.problem(), "");
+  EXPECT_EQ(elector.problem(), std::nullopt);
 }
 
 TEST_F(ElectorTest, takes_over_a_released_record_at_once) {
@@ -158,7 +158,7 @@ TEST_F(ElectorTest, leads_on_through_failed_renewals_until_its_deadline) {
     EXPECT_TRUE(elector.leading());
     action = lost();
     EXPECT_EQ(action.substr(0, 4), "wait");
-    EXPECT_NE(elector.problem(), "");
+    EXPECT_TRUE(elector.problem());
     action = waited();
   }
   EXPECT_EQ(now, acquired + 10s);
@@ -169,7 +169,7 @@ TEST_F(ElectorTest, leads_on_through_failed_renewals_until_its_deadline) {
   EXPECT_EQ(answered(), "PATCH");
   EXPECT_EQ(answered(), "wait 2000");
   EXPECT_TRUE(elector.leading());
-  EXPECT_EQ(elector.problem(), "");
+  EXPECT_EQ(elector.problem(), std::nullopt);
 }
 
 TEST_F(ElectorTest, does_not_lead_on_an_answer_that_took_longer_than_the_deadline) {
@@ -215,7 +215,7 @@ TEST_F(ElectorTest, tries_again_after_any_other_refusal) {
     elector = Elector(settings_of("a"));
     resume(Elector::Started{});
     EXPECT_EQ(refused(status), "wait 2000") << status;
-    EXPECT_THAT(elector.problem(), testing::StartsWith("get leases.coordination.k8s.io sys/op: "));
+    EXPECT_THAT(elector.problem(), testing::Optional(testing::StartsWith("get leases.coordination.k8s.io sys/op: ")));
     EXPECT_EQ(waited(), "GET");
   }
 }
@@ -260,7 +260,7 @@ TEST_F(ElectorTest, signs_the_record_with_its_version_when_it_creates_it_and_whe
 TEST_F(ElectorTest, trusts_no_answer_without_a_version) {
   resume(Elector::Started{});
   EXPECT_EQ(resume(Elector::ResponseReceived{kube::Response{.status = 200, .body = "{}", .date = {}}}), "wait 2000");
-  EXPECT_THAT(elector.problem(), testing::HasSubstr("no resourceVersion"));
+  EXPECT_THAT(elector.problem(), testing::Optional(testing::HasSubstr("no resourceVersion")));
 }
 
 TEST_F(ElectorTest, releases_on_shutdown) {

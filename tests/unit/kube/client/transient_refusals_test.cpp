@@ -47,7 +47,7 @@ TEST_F(TransientRefusal, passes_for_five_minutes_after_a_success_and_is_said) {
   allow(get);
   now += std::chrono::hours{24};
   EXPECT_THAT(refusals.on_response(get, no_right, now).value().warning,
-              testing::HasSubstr("trying again for up to 5m"));
+              testing::Optional(testing::HasSubstr("trying again for up to 5m")));
   now += std::chrono::seconds{299};
   EXPECT_TRUE(passes(get, unknown_user));
   now += std::chrono::seconds{1};

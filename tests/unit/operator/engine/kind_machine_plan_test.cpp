@@ -204,7 +204,7 @@ TEST(KindMachineObserved, decides_on_large_objects_only_at_the_rate_of_its_names
 core::KindDeclaration looking_at_shared() {
   auto kind = decided_by([](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
-    plan.dependencies.push_back({"w", core::api_group, "v1", "widgets", "shared", "w", "", {"spec.limit"}, "", ""});
+    plan.dependencies.push_back({"w", core::api_group, "v1", "widgets", "shared", "w", "", {"spec.limit"}});
     const std::string shown = seen.observed.empty() ? "" : std::string(seen.observed[0].json);
     plan.status = json{{"shown", shown}}.dump();
     return plan;
@@ -248,7 +248,7 @@ TEST(KindMachineObserved, sees_no_object_of_another_namespace_if_its_type_cannot
 core::KindDeclaration following() {
   auto kind = decided_by([](const core::Observation& seen) -> Result<core::Plan> {
     core::Plan plan;
-    plan.dependencies.push_back({"opener", "", "v1", "configmaps", "", "opener", "", {"data.open"}, "", ""});
+    plan.dependencies.push_back({"opener", "", "v1", "configmaps", "", "opener", "", {"data.open"}});
     plan.status = "{}";
     for (const auto& object : seen.observed) {
       plan.status = json{{"open", object.state == core::ObservedState::present}}.dump();

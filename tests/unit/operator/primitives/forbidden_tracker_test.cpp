@@ -31,7 +31,7 @@ TEST(ForbiddenTracker, hold_up_their_namespace_and_no_other) {
   EXPECT_EQ(refusals.next_probe("a", at_second(0)), at_second(5));
   EXPECT_EQ(refusals.message("a"), "you may not");
   EXPECT_TRUE(refusals.may_send("b", at_second(0)));
-  EXPECT_EQ(refusals.message("b"), "");
+  EXPECT_EQ(refusals.message("b"), std::nullopt);
 }
 
 TEST(ForbiddenTracker, are_tried_by_one_at_a_time) {
