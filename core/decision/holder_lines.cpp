@@ -3,6 +3,7 @@
 #include "kube/values/text.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <string>
 #include <tuple>
 
@@ -27,8 +28,8 @@ std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIn
                                       const Ledger& ledger, const LedgerView& view) {
   std::vector<Held> all;
   // `holders` is sorted by token, so only its first elements can be among the oldest grants.
-  for (auto known = holders.begin(); known != holders.end() && all.size() < max_holder_lines; ++known) {
-    const Claim& claim = (*known)->claim;
+  for (const auto* known : holders | std::views::take(max_holder_lines)) {
+    const Claim& claim = known->claim;
     all.push_back({claim.status.token, claim.status.held_units, &claim, /*published=*/true, &claim.status.given});
   }
   for (const auto& grant : ledger.pending) {
@@ -38,7 +39,7 @@ std::vector<HolderLine> first_holders(const KindDeclaration& kind, const ClaimIn
       all.push_back({grant.token, grant.units, claim, /*published=*/false, &grant.given});
   }
   const auto end = all.begin() + static_cast<std::ptrdiff_t>(std::min(all.size(), max_holder_lines));
-  std::partial_sort(all.begin(), end, all.end(), is_earlier);
+  std::ranges::partial_sort(all, end, is_earlier);
   std::vector<HolderLine> lines;
   for (auto held = all.begin(); held != end; ++held) {
     const Claim& claim = *held->claim;

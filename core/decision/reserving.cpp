@@ -81,7 +81,7 @@ Result<Plan> decide_with_reservations(const KindDeclaration& kind, const Observa
   if (!real_plan || real_plan->asks_for_claims()) return real_plan;
   std::erase_if(plan->verdicts, is_grant);
   std::erase_if(real_plan->verdicts, [&chosen](const Verdict& verdict) { return !chosen[verdict.claim]; });
-  plan->verdicts.insert(plan->verdicts.begin(), real_plan->verdicts.begin(), real_plan->verdicts.end());
+  plan->verdicts.insert_range(plan->verdicts.begin(), real_plan->verdicts);
   plan->state = std::move(real_plan->state);
   plan->events = std::move(real_plan->events);
   const std::int64_t check_at = observation.now + reservations_checked_after;

@@ -71,7 +71,7 @@ Result<void> check_elf_header(const Elf64_Ehdr& header) {
 /// Returns the text up to the first NUL of an array, or nothing if there is no NUL.
 template <std::size_t Size>
 std::optional<std::string> fixed_text(const char (&array)[Size]) {
-  const auto* end = std::find(std::begin(array), std::end(array), '\0');
+  const auto* end = std::ranges::find(array, '\0');
   if (end == std::end(array)) return std::nullopt;
   return std::string(std::begin(array), end);
 }

@@ -150,7 +150,7 @@ Result<void> check_field_type(const char* what, const std::string& name, const j
 Result<void> check_phase(const char* what, const std::string& phase, const json& schema) {
   if (phase.empty() || !schema.contains("enum")) return {};
   const auto& allowed = schema["enum"];
-  if (std::find(allowed.begin(), allowed.end(), json(phase)) != allowed.end()) return {};
+  if (std::ranges::contains(allowed, json(phase))) return {};
   return std::unexpected(
       bad_declaration(fmt::format("{}: \"{}\" is none of the phases in status_schema", what, phase)));
 }

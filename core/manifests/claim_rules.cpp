@@ -159,7 +159,7 @@ std::optional<std::string> find_missing_rule(const json& served, const std::vect
   for (const auto& [path, rule, message] : rules) {
     const auto has_same_rule = [&text = rule](const json& other) { return other.value("rule", "") == text; };
     const json served_rules = served.value(rules_at(path), json::array());
-    if (std::none_of(served_rules.begin(), served_rules.end(), has_same_rule)) return message;
+    if (std::ranges::none_of(served_rules, has_same_rule)) return message;
   }
   return std::nullopt;
 }

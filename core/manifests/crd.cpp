@@ -150,7 +150,7 @@ json claim_columns(const KindDeclaration& kind) {
   json columns = plugin_columns(kind, ResourceRole::claim);
   const auto add = [&columns](json entry) {
     const auto same = [&](const json& shown) { return shown["jsonPath"] == entry["jsonPath"]; };
-    if (std::none_of(columns.begin(), columns.end(), same)) columns.push_back(std::move(entry));
+    if (std::ranges::none_of(columns, same)) columns.push_back(std::move(entry));
   };
   const std::string name_of_primitive = "Name of the " + kind.names.kind;
   add(column(upper(kind.names.kind), "string", ".spec." + kind.primitive_field, name_of_primitive.c_str()));

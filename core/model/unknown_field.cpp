@@ -73,7 +73,7 @@ std::string unknown_below(const json& value, const json& known, const json* serv
       if (!rest.empty()) return fmt::format("[{}]{}", i, rest);
     }
   } else if (const json* choices = kube::find_field(known, "enum")) {
-    const bool is_listed = std::count(choices->begin(), choices->end(), value) > 0;
+    const bool is_listed = std::ranges::contains(*choices, value);
     if (!value.is_null() && !is_listed) return ": " + value.dump();
   }
   return {};

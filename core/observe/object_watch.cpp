@@ -36,7 +36,7 @@ std::string text_of(const json& value) {
 bool is_owned_by(const json& object, const std::string& owner) {
   const json* owners = kube::find_path(object, "metadata.ownerReferences");
   if (owners == nullptr) return false;
-  return std::any_of(owners->begin(), owners->end(), [&owner](const json& reference) {
+  return std::ranges::any_of(*owners, [&owner](const json& reference) {
     return kube::text_at(reference, "kind") + "/" + kube::text_at(reference, "name") == owner;
   });
 }

@@ -67,7 +67,7 @@ ObservedView::Tracked ObservedView::resolve(const kube::NamespacedName& primitiv
   target.tenant = primitive.ns;
   tracked.is_shared = settings_.scope.shared != nullptr && !target.ns.empty() && target.ns != primitive.ns;
   if (tracked.is_shared) tracked.fields.insert(SharedObjects::list_field);
-  if (kind_to_ask(tracked) != nullptr) tracked.fields.insert(availability_fields.begin(), availability_fields.end());
+  if (kind_to_ask(tracked) != nullptr) tracked.fields.insert_range(availability_fields);
   return tracked;
 }
 

@@ -64,8 +64,7 @@ void apply_schema(const std::string& schema_text, std::vector<SettableField>& fi
   for (SettableField& field : fields) {
     const json* property = schema_of(field);
     if (property == nullptr) continue;
-    const bool is_listed_as_required =
-        required != nullptr && std::find(required->begin(), required->end(), json(field.name)) != required->end();
+    const bool is_listed_as_required = required != nullptr && std::ranges::contains(*required, json(field.name));
     const bool has_default = kube::find_field(*property, "default") != nullptr;
     field.is_required = is_listed_as_required && !has_default;
     field.minimum = std::max(field.minimum, kube::integer_at(*property, "minimum").value_or(field.minimum));

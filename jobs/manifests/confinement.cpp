@@ -29,11 +29,11 @@ const json& value_at(const json& object, std::string_view path) {
 
 bool list_covers(const json& object, std::string_view path, const char* value) {
   const json& list = value_at(object, path);
-  return std::any_of(list.begin(), list.end(), [value](const json& item) { return item == value || item == "*"; });
+  return std::ranges::any_of(list, [value](const json& item) { return item == value || item == "*"; });
 }
 
 bool covers_pod_updates(const json& rules) {
-  return std::any_of(rules.begin(), rules.end(), [](const json& rule) {
+  return std::ranges::any_of(rules, [](const json& rule) {
     return list_covers(rule, "apiGroups", "") && list_covers(rule, "apiVersions", "v1") &&
            list_covers(rule, "resources", "pods") && list_covers(rule, "operations", "UPDATE") &&
            value_at(rule, "resourceNames").empty() && kube::text_at(rule, "scope") != "Cluster";

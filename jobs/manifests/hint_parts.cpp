@@ -52,10 +52,10 @@ std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> k
   std::map<std::string, Keys> all;
   for (const KeyRow& row : key_table(kinds)) {
     if (row.form == KeyRow::Form::output) {
-      all[declared_outputs].insert(row.keys.begin(), row.keys.end());
+      all[declared_outputs].insert_range(row.keys);
     } else if (row.on != KeyRow::On::pod) {
       const char* resource = row.form == KeyRow::Form::label ? declared_labels : declared_annotations;
-      all[resource].insert(row.keys.begin(), row.keys.end());
+      all[resource].insert_range(row.keys);
     }
   }
   for (const auto& kind : kinds) {
@@ -69,7 +69,7 @@ std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> k
 std::string annotations_only_on(KeyRow::On on) {
   Keys keys;
   for (const KeyRow& row : key_table({}))
-    if (row.form == KeyRow::Form::annotation && row.on == on) keys.insert(row.keys.begin(), row.keys.end());
+    if (row.form == KeyRow::Form::annotation && row.on == on) keys.insert_range(row.keys);
   return core::cel_list(keys);
 }
 

@@ -20,7 +20,7 @@ bool takes_value(std::string_view option) {
   constexpr std::array<std::string_view, 10> with_value{
       "--workload-types",   "-n", "--namespace", "--context",  "--kubeconfig", "--plugin-dir",
       "--trust-plugin-dir", "-o", "--output",    "--log-level"};
-  return std::find(with_value.begin(), with_value.end(), option) != with_value.end();
+  return std::ranges::contains(with_value, option);
 }
 
 Words with_help(Words words, std::span<const KindDeclaration> kinds) {
@@ -94,7 +94,7 @@ std::vector<std::string> given_to(const std::string& option, std::span<const std
 
 bool asks_for_version(std::span<const std::string> args) {
   const auto end = std::ranges::find(args, "--");
-  return leading_positions(args, 1).empty() && std::find(args.begin(), end, version_flag) != end;
+  return leading_positions(args, 1).empty() && std::ranges::contains(args.begin(), end, version_flag);
 }
 
 Words as_commands(std::span<const std::string> args, std::span<const KindDeclaration> kinds) {

@@ -24,7 +24,7 @@ std::vector<std::string> first_words(std::span<const KindDeclaration> kinds) {
 }
 
 bool is_reserved_word(std::string_view word) noexcept {
-  return std::find(reserved_words.begin(), reserved_words.end(), word) != reserved_words.end();
+  return std::ranges::contains(reserved_words, word);
 }
 
 bool is_host_command(std::string_view word, std::span<const KindDeclaration> kinds) {

@@ -30,7 +30,7 @@ constexpr const char* exit_code_help =
 
 // Returns an option that was written as `--option=`, if any. CLI11 would take the next argument as its value.
 std::string option_with_empty_value(std::span<const std::string> args) {
-  const auto end = std::find(args.begin(), args.end(), "--");
+  const auto end = std::ranges::find(args, "--");
   const auto found = std::find_if(args.begin(), end, [](const std::string& arg) {
     return arg.starts_with("--") && arg.find('=') == arg.size() - 1;
   });
@@ -312,8 +312,7 @@ std::optional<std::string> CommandTree::Impl::find_unknown_flag_error() const {
     if (!std::ranges::contains(known, flag)) continue;
     return fmt::format("{} belongs to {}: write it after that word", flag, kube::quoted(parsed_command().get_name()));
   }
-  const auto found =
-      std::find_if(rest.begin(), rest.end(), [](const std::string& word) { return word.starts_with("--"); });
+  const auto found = std::ranges::find_if(rest, [](const std::string& word) { return word.starts_with("--"); });
   if (found == rest.end() || *found == "--") return std::nullopt;
   const std::string flag = found->substr(0, found->find('='));
   const auto leaf = std::ranges::find(leaves_, &parsed_command(), &Leaf::app);

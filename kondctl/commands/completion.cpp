@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <ranges>
 
 namespace konductor::kondctl {
 namespace {
@@ -23,7 +24,7 @@ struct ParseState {
 const OptionDescription* find_option(const ParseState& state, std::string_view name) {
   for (const CommandDescription* command : state.path)
     for (const OptionDescription& option : command->options)
-      if (std::find(option.names.begin(), option.names.end(), name) != option.names.end()) return &option;
+      if (std::ranges::contains(option.names, name)) return &option;
   return nullptr;
 }
 
@@ -70,8 +71,8 @@ void add_if_matching(Completion& completion, const std::string& text, const std:
 }
 
 void add_options(Completion& completion, const ParseState& state) {
-  for (auto command = state.path.rbegin(); command != state.path.rend(); ++command)
-    for (const OptionDescription& option : (*command)->options)
+  for (const CommandDescription* command : std::views::reverse(state.path))
+    for (const OptionDescription& option : command->options)
       add_if_matching(completion, option.names.back(), option.help);
 }
 

@@ -60,8 +60,7 @@ const json* element_of(const json* schema) {
 
 bool is_required(const json& schema, const std::string& name) {
   const json* required = kube::find_field(schema, "required");
-  return required != nullptr && required->is_array() &&
-         std::find(required->begin(), required->end(), name) != required->end();
+  return required != nullptr && required->is_array() && std::ranges::contains(*required, json(name));
 }
 
 std::vector<std::string> names_of(const json& schema) {
@@ -176,7 +175,7 @@ Result<std::string> explain(std::span<const KindDeclaration> kinds, const std::s
     if (word.ends_with("[]")) word.resize(word.size() - 2);
     const json& fields = *element_of(schema);
     const std::vector<std::string> names = names_of(fields);
-    if (std::find(names.begin(), names.end(), word) == names.end())
+    if (!std::ranges::contains(names, word))
       return std::unexpected(unknown_field_error(found->kind, field, word, names));
     schema = &fields["properties"][word];
     field = word;

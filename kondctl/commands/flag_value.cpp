@@ -171,7 +171,7 @@ Result<void> check_length(const core::KindDeclaration& kind, const core::FlagDec
   const auto max_length = field == nullptr ? std::nullopt : kube::integer_at(*field, "maxLength");
   // Count UTF-8 characters, as the API server does: all bytes except continuation bytes.
   const auto characters =
-      std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; });
+      std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; });
   if (!max_length || characters <= *max_length) return {};
   return std::unexpected(Error{Errc::bad_config, fmt::format("{} must have at most {} characters, not {}", word,
                                                              format_number(*max_length), format_number(characters))});

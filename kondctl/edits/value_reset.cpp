@@ -115,7 +115,7 @@ json ValueReset::patch(const json& primitive, const std::string& since) const {
 bool ValueReset::is_stored(const json& primitive, const std::string& since) const {
   const json list = list_of(primitive);
   return std::ranges::all_of(values_, [&](const std::string& value) {
-    return std::any_of(list.begin(), list.end(), [&](const json& entry) {
+    return std::ranges::any_of(list, [&](const json& entry) {
       return kube::text_at(entry, value_field_) == value && kube::text_at(entry, kind_.since_field) == since;
     });
   });

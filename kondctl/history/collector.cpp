@@ -241,7 +241,7 @@ HistoryReport HistoryCollector::report(const PresentClaims& present, std::vector
   report.created = present.created;
   report.why_present_unknown = present.why_unknown;
   report.is_mentioned = is_mentioned_;
-  report.namesakes.assign(namesakes_.begin(), namesakes_.end());
+  report.namesakes.assign_range(namesakes_);
   // If all logs could be read, a live log covers the time from its last line until now, unless its operator hangs.
   if (unread.empty())
     for (const std::string& live : live_recordings_) coverage_.extend(live, expected_activity(present), present.at);

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <map>
+#include <ranges>
 #include <set>
 #include <span>
 #include <string_view>
@@ -95,7 +96,7 @@ std::string describe_end(const HistoryRow& row) {
 void drop_empty_columns(std::vector<Row>& table) {
   for (std::size_t column = table.front().size(); column-- > 0;) {
     const bool is_used =
-        std::any_of(table.begin() + 1, table.end(), [&](const Row& row) { return !row[column].empty(); });
+        std::ranges::any_of(table | std::views::drop(1), [&](const Row& row) { return !row[column].empty(); });
     for (Row& row : table) {
       if (!is_used) {
         row.erase(row.begin() + static_cast<std::ptrdiff_t>(column));

@@ -156,14 +156,12 @@ GroupedClaims sorted_claims(std::vector<json> objects, const core::KindDeclarati
       claims.waiting.push_back(std::move(listed));
     }
   }
-  std::sort(claims.holding.begin(), claims.holding.end(), [](const ListedClaim& lhs, const ListedClaim& rhs) {
-    return lhs.view.claim.status.token < rhs.view.claim.status.token;
-  });
-  std::sort(claims.waiting.begin(), claims.waiting.end(), [](const ListedClaim& lhs, const ListedClaim& rhs) {
+  std::ranges::sort(claims.holding, {}, [](const ListedClaim& shown) { return shown.view.claim.status.token; });
+  std::ranges::sort(claims.waiting, [](const ListedClaim& lhs, const ListedClaim& rhs) {
     return core::served_before(lhs.view.claim, rhs.view.claim);
   });
   // The times are swapped, so that the newest claim comes first. Claims of the same time are sorted by name.
-  std::sort(claims.ended.begin(), claims.ended.end(), [](const ListedClaim& lhs, const ListedClaim& rhs) {
+  std::ranges::sort(claims.ended, [](const ListedClaim& lhs, const ListedClaim& rhs) {
     return std::tie(ended_at(rhs), lhs.view.claim.metadata.key) < std::tie(ended_at(lhs), rhs.view.claim.metadata.key);
   });
   return claims;
@@ -240,8 +238,7 @@ std::vector<ListedClaim> counted_claims(std::vector<json> objects, const core::K
     return std::make_tuple(round_of(*shown.object, kind), shown.view.claim.spec.requested_at,
                            shown.view.claim.metadata.key);
   };
-  std::sort(claims.begin(), claims.end(),
-            [&order](const ListedClaim& lhs, const ListedClaim& rhs) { return order(lhs) < order(rhs); });
+  std::ranges::sort(claims, {}, order);
   return claims;
 }
 

@@ -15,7 +15,7 @@ namespace {
 // Returns how many columns a terminal needs. Bytes that continue a UTF-8 character need none.
 std::size_t width(std::string_view text) {
   return static_cast<std::size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
+      std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
 }
 
 std::string two_units(std::int64_t count, const char* unit, std::int64_t rest, const char* smaller) {

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <iterator>
@@ -26,7 +27,7 @@ void print(Session& session, std::vector<KindObjects> listed, const ListScope& s
   const GlobalOptions& global = session.global;
   if (is_structured(global.output)) {
     std::vector<json> all;
-    for (KindObjects& group : listed) std::move(group.objects.begin(), group.objects.end(), std::back_inserter(all));
+    for (KindObjects& group : listed) std::ranges::move(group.objects, std::back_inserter(all));
     return session.console.print(to_text(as_list(all), global.output));
   }
   if (global.output == Format::name) {

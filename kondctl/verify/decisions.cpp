@@ -277,7 +277,7 @@ class DecisionChecker {
       if (!plan) return fail(world, fmt::format("with a wrong type in spec.{}: {}", name, plan.error().detail));
       const json* field = schema_of(spec_schema_, name);
       const bool has_one_type = field != nullptr && field->contains("type");
-      if (has_one_type && std::find(required.begin(), required.end(), name) != required.end())
+      if (has_one_type && std::ranges::contains(required, json(name)))
         return fail(world, fmt::format("decide accepts a wrong type in spec.{}: it must return not_understood", name));
     }
     for (const auto& entry : state.items()) {

@@ -48,7 +48,7 @@ std::optional<std::string> find_flag_problem(const core::FlagDeclaration& flag, 
   const auto is_its_name = [&flag](const json& value) {
     return kube::in_lower_case(kube::text_at(value, "")) == flag.name;
   };
-  if (std::any_of(values->begin(), values->end(), is_its_name)) return std::nullopt;
+  if (std::ranges::any_of(*values, is_its_name)) return std::nullopt;
   return fmt::format("sets {} to its own name, but the schema wants one of {}", flag.path, values->dump());
 }
 

@@ -58,7 +58,7 @@ bool has_type(const json& value, const std::string& type) {
 
 bool is_listed(const json& schema, const char* list, const json& value) {
   const json* values = kube::find_field(schema, list);
-  return values != nullptr && std::find(values->begin(), values->end(), value) != values->end();
+  return values != nullptr && std::ranges::contains(*values, value);
 }
 
 std::pair<std::int64_t, std::int64_t> integer_range(const json& schema) {
@@ -128,7 +128,7 @@ json random_list(const json& schema, RandomSource& random, std::size_t optional_
   const std::int64_t count = std::min(std::max(random.from_to(0, 3), min_items), max_items);
   for (int i = 0; items != nullptr && i < tries && std::cmp_less(list.size(), count); ++i) {
     json item = generate(*items, random, optional_percent);
-    if (std::find(list.begin(), list.end(), item) == list.end()) list.push_back(std::move(item));
+    if (!std::ranges::contains(list, item)) list.push_back(std::move(item));
   }
   return list;
 }

@@ -223,9 +223,9 @@ KubeconfigFile merge_kubeconfigs(const std::vector<KubeconfigFile>& files) {
     if (!merged.path.empty()) merged.path += ':';
     merged.path += file.path;
     if (merged.current_context.empty()) merged.current_context = file.current_context;
-    merged.clusters.insert(file.clusters.begin(), file.clusters.end());
-    merged.users.insert(file.users.begin(), file.users.end());
-    merged.contexts.insert(file.contexts.begin(), file.contexts.end());
+    merged.clusters.insert_range(file.clusters);
+    merged.users.insert_range(file.users);
+    merged.contexts.insert_range(file.contexts);
   }
   return merged;
 }

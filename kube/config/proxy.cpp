@@ -8,6 +8,7 @@
 #include <charconv>
 #include <cstddef>
 #include <fmt/format.h>
+#include <span>
 #include <system_error>
 #include <utility>
 
@@ -30,10 +31,10 @@ std::optional<Address> parse_address(const std::string& text) {
   address.size = 16;
   // The IPv4-mapped address ::ffff:10.0.0.1 is 10.0.0.1.
   constexpr std::array<unsigned char, 12> mapped{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-  if (!std::equal(mapped.begin(), mapped.end(), address.bytes.begin())) return address;
+  if (!std::ranges::equal(std::span(address.bytes).first(mapped.size()), mapped)) return address;
   Address ipv4;
   ipv4.size = 4;
-  std::copy(address.bytes.begin() + 12, address.bytes.end(), ipv4.bytes.begin());
+  std::ranges::copy(std::span(address.bytes).subspan(mapped.size()), ipv4.bytes.begin());
   return ipv4;
 }
 

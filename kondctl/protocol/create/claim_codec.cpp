@@ -97,7 +97,7 @@ std::string first_difference(const json& object, const ClaimRequest& request, co
                              std::span<const std::string> ignored) {
   if (primitive_namespace(object) != request.primitive.ns) return primitive_ns_path;
   for (const auto& [name, value] : wanted["spec"].items()) {
-    if (std::find(ignored.begin(), ignored.end(), name) != ignored.end()) continue;
+    if (std::ranges::contains(ignored, name)) continue;
     const json* existing = find_path(object, "spec." + name);
     if (existing == nullptr || *existing != value) return "spec." + name;
   }

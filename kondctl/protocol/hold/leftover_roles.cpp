@@ -8,7 +8,7 @@ PipeId input_of(const WorkProcess& process) {
 }
 
 void add_written_pipes(const WorkProcess& process, std::set<PipeId>& pipes) {
-  if (process.pipes) pipes.insert(process.pipes->written.begin(), process.pipes->written.end());
+  if (process.pipes) pipes.insert_range(process.pipes->written);
 }
 
 /// Tests case 1 of the header for a process that reads a pipe. A named pipe as its input does not count.

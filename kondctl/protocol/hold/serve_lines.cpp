@@ -15,7 +15,7 @@ namespace {
 using nlohmann::json;
 
 bool is_string_list(const json& value) {
-  return value.is_array() && std::all_of(value.begin(), value.end(), [](const json& item) { return item.is_string(); });
+  return value.is_array() && std::ranges::all_of(value, [](const json& item) { return item.is_string(); });
 }
 
 ServeLine parse_begin(CallId id, const json& line) {
@@ -25,7 +25,7 @@ ServeLine parse_begin(CallId id, const json& line) {
   if (!is_string_list(line.at("args"))) return RejectedLine{id, "args must be a list of texts"};
   if (!is_string_list(callers)) return RejectedLine{id, "callers must be a list of texts"};
   if (!is_string_list(inside)) return RejectedLine{id, "inside must be a list of texts"};
-  if (!with.is_array() || !std::all_of(with.begin(), with.end(), is_string_list))
+  if (!with.is_array() || !std::ranges::all_of(with, is_string_list))
     return RejectedLine{id, "with must be a list of lists of texts"};
   BeginCall call{.id = id, .args = {}};
   line.at("args").get_to(call.args);

@@ -45,7 +45,7 @@ using WorkProcesses = std::vector<WorkProcess>;
 template <class Predicate>
 [[nodiscard]] WorkProcesses filter(const WorkProcesses& processes, Predicate is_wanted) {
   WorkProcesses wanted;
-  std::copy_if(processes.begin(), processes.end(), std::back_inserter(wanted), is_wanted);
+  std::ranges::copy_if(processes, std::back_inserter(wanted), is_wanted);
   return wanted;
 }
 

@@ -19,12 +19,11 @@ class Deadlines {
   }
 
   [[nodiscard]] std::optional<Action> due(kube::MonoTime now) const {
-    const auto found =
-        std::find_if(entries_.begin(), entries_.end(), [now](const auto& entry) { return entry.first <= now; });
+    const auto found = std::ranges::find_if(entries_, [now](const auto& entry) { return entry.first <= now; });
     return found == entries_.end() ? std::nullopt : std::optional(found->second);
   }
   [[nodiscard]] std::optional<kube::MonoTime> next() const {
-    const auto first = std::min_element(entries_.begin(), entries_.end());
+    const auto first = std::ranges::min_element(entries_);
     return first == entries_.end() ? std::nullopt : std::optional(first->first);
   }
 

@@ -195,7 +195,7 @@ EvaluationStep EvaluationMachine::Impl::resume(const EvaluationEvent& event, Now
   // At first `targets_` has only the look-ups of namespaces. If none is left, nothing delays a success.
   targets_ = namespaces_.targets();
   if (end_at_ && targets_.empty() && !finished_) finish(ExitCode::done, {});
-  targets_.insert(view_.targets().begin(), view_.targets().end());
+  targets_.insert_range(view_.targets());
   if (!finished_) {
     if (auto message = progress_.take_due(now.mono)) state_.note(std::move(*message), Topic::waiting);
     state_.step.wake_at = earlier(deadlines().next(), progress_.next());

@@ -363,7 +363,7 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
 
 std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
   Subgraph all{std::vector<NodeId>(graph.nodes.size()), /*links=*/{}, std::vector<bool>(graph.nodes.size(), true)};
-  std::iota(all.nodes.begin(), all.nodes.end(), NodeId{0});
+  std::ranges::iota(all.nodes, NodeId{0});
   std::vector<Finding> found = deadlocks_in(graph, all, max_findings);
   const auto add_unanswered = [&](const std::optional<Cause>& cause, NodeId node) {
     const auto is_same = [&cause](const Finding& finding) { return finding.cause.reason == cause->reason; };

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <fmt/format.h>
 #include <functional>
+#include <ranges>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -37,8 +38,7 @@ std::optional<std::int64_t> lowest_sufficient(std::int64_t low, std::int64_t hig
 std::optional<LinkId> waiter_in_the_way(const Graph& graph, const Link& link, const Forecast& forecast) {
   const std::vector<LinkId>& ahead = forecast.ahead();
   if (forecast.unchanged().is_served || !forecast.after({/*without=*/ahead}).is_served) return std::nullopt;
-  std::vector<LinkId> suspects(ahead.begin(),
-                               ahead.begin() + static_cast<std::ptrdiff_t>(std::min(ahead.size(), max_tried)));
+  auto suspects = ahead | std::views::take(max_tried) | std::ranges::to<std::vector>();
   if (const auto named = graph.waiter_ahead_of(link)) suspects.insert(suspects.begin(), *named);
   for (const LinkId suspect : suspects) {
     std::vector<LinkId> others = ahead;

@@ -132,7 +132,7 @@ void fold_failures(const Graph& graph, std::vector<Finding>& found) {
       const bool is_root = !follows_from_failure(graph, root);
       if (is_root != takes_only_roots || folded.contains(root)) continue;
       std::vector<NodeId> failed = consequences.failed_with(root);
-      folded.insert(failed.begin(), failed.end());
+      folded.insert_range(failed);
       // Primitives that were made for a workload go last, so that one command can delete all failed workloads.
       std::ranges::stable_partition(failed, [&graph](NodeId id) { return graph.origin_of(id) == id; });
       failed.insert(failed.begin(), root);

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <map>
 #include <numeric>
+#include <ranges>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -34,7 +35,7 @@ class Reduction {
         is_clear_(graph.links.size()),
         can_progress_(graph.nodes.size()),
         unresolved_(graph.nodes.size()) {
-    std::iota(unresolved_.begin(), unresolved_.end(), NodeId{0});
+    std::ranges::iota(unresolved_, NodeId{0});
     for (NodeId id = 0; id < graph.nodes.size(); ++id) clear_unrelated_waits(id);
     while (sweep(Effort::cheap) || sweep(Effort::dry_runs)) continue;
   }
@@ -187,9 +188,9 @@ std::vector<std::vector<NodeId>> find_cycles(const Graph& graph, const std::func
     if (!forward[id].empty()) visit_post_order(forward, id, visited, order);
   visited.assign(count, false);
   std::vector<std::vector<NodeId>> cycles;
-  for (auto id = order.rbegin(); id != order.rend(); ++id) {
+  for (const NodeId id : std::views::reverse(order)) {
     std::vector<NodeId> group;
-    visit_post_order(backward, *id, visited, group);
+    visit_post_order(backward, id, visited, group);
     if (group.size() > 1) cycles.push_back(std::move(group));
   }
   return cycles;

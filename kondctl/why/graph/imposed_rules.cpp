@@ -30,7 +30,7 @@ void attribute_rules(Graph& graph, const Snapshot& cluster, NodeId pod, const Ru
                                  fmt::format("{}. {}, whatever their manifests say", fact, what_a_rule_is),
                                  {ask_owner_of(rules, "If the limit does not suit this work,",
                                                "to change it. A Pod keeps the old terms, so then create it again")}});
-    worker->rules.insert(rules.begin(), rules.end());
+    worker->rules.insert_range(rules);
   }
 }
 

@@ -148,7 +148,7 @@ std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& clu
         break;
       }
       blocked = waiting.front();
-      involved.insert(old_pods.begin(), old_pods.end());
+      involved.insert_range(old_pods);
       for (const LinkId link : waiting) involved.insert(graph.links[link].from);
     }
     if (blocked)

@@ -101,6 +101,7 @@ inline std::optional<std::int64_t> parse_typed_duration(std::string_view text) n
 }
 
 inline std::optional<std::int64_t> parse_duration(std::string_view text) noexcept {
+  // NOLINTNEXTLINE(readability-container-contains): C++17
   return text.find('d') == std::string_view::npos ? parse_typed_duration(text) : std::nullopt;
 }
 

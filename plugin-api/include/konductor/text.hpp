@@ -28,6 +28,7 @@ inline std::string_view one_of(std::string_view words, std::string_view word) no
   const auto same = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
   while (!words.empty()) {
     const std::string_view candidate = take_until(' ', words);
+    // NOLINTNEXTLINE(modernize-use-ranges): C++17
     if (std::equal(candidate.begin(), candidate.end(), word.begin(), word.end(), same)) return candidate;
   }
   return {};
@@ -36,6 +37,7 @@ inline std::string_view one_of(std::string_view words, std::string_view word) no
 /// Replaces control characters by spaces. Text above `max_bytes` is cut at a UTF-8 boundary, and ends with "...".
 inline std::string one_line(std::string text, std::size_t max_bytes) {
   const auto is_control = [](unsigned char c) { return c < ' '; };
+  // NOLINTNEXTLINE(modernize-use-ranges): C++17
   std::replace_if(text.begin(), text.end(), is_control, ' ');
   if (text.size() <= max_bytes) return text;
   constexpr std::string_view dots = "...";

@@ -36,6 +36,7 @@ namespace detail {
 
 /// In `shape`, 0 stands for any digit, and T matches in both letter cases.
 inline bool has_shape(std::string_view text, std::string_view shape) noexcept {
+  // NOLINTNEXTLINE(modernize-use-ranges): C++17
   return std::equal(text.begin(), text.end(), shape.begin(), shape.end(), [](char given, char wanted) {
     if (wanted == '0') return given >= '0' && given <= '9';
     return given == wanted || (given == 't' && wanted == 'T');

@@ -12,6 +12,7 @@ namespace konductor::plugin::detail {
 /// each prefix of `to`.
 inline std::size_t edit_distance(std::string_view from, std::string_view to) {
   std::vector<std::size_t> row(to.size() + 1);
+  // NOLINTNEXTLINE(modernize-use-ranges): C++17
   std::iota(row.begin(), row.end(), 0);
   for (const char letter : from) {
     std::size_t diagonal = row[0];  // the previous round's value of row[i - 1]
