@@ -18,8 +18,8 @@ std::int64_t units_of(const Claim& claim) noexcept {
 
 /// Compares two versions of one claim in the fields that served_before() reads. The name cannot differ.
 bool has_same_queue_position(const Claim& lhs, const Claim& rhs) noexcept {
-  return std::tie(lhs.status.is_reserved, lhs.spec.priority, lhs.spec.requested_at) ==
-         std::tie(rhs.status.is_reserved, rhs.spec.priority, rhs.spec.requested_at);
+  return lhs.status.is_reserved == rhs.status.is_reserved && lhs.spec.priority == rhs.spec.priority &&
+         lhs.queued_at() == rhs.queued_at();
 }
 
 void insert(ClaimIndex::Ordered& claims, KnownClaim& known) {

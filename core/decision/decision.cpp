@@ -348,7 +348,7 @@ ClaimFacts stored_facts(const Claim& claim) {
           .holder = claim.spec.holder,
           .units = units,
           .priority = priority,
-          .created = claim.spec.requested_at,
+          .created = claim.queued_at(),
           .token = claim.status.token,
           .no_wait = !claim.spec.wait,
           .pod = pod,

@@ -20,13 +20,14 @@ namespace konductor::core {
   return std::pair(stage, std::tie(kind.names.singular, kind.group, ns, name));
 }
 
-/// `requirements` is sorted by acquisition_rank(), so those that consume units are last. Among these, moves those with
-/// an identity (a key) to the front. Work that waits for its own key then reserves nothing that other keys need.
+/// `requirements` is sorted by acquisition_rank(), so those that consume units are last. Among these, moves the kinds
+/// that close to the front, for next_step_with_closing(), and behind them those with an identity (a key). Work that
+/// waits for its own key then reserves nothing that other keys need.
 /// `describe` returns a pair: a pointer to the requirement's kind, and whether the requirement has an identity.
-void put_identities_first(auto& requirements, auto describe) {
+void order_consumed_grants(auto& requirements, auto describe) {
   const auto is_consumed = [&](const auto& item) { return describe(item).first->consumes(); };
-  const auto has_identity = [&](const auto& item) { return describe(item).second; };
-  std::stable_partition(std::ranges::find_if(requirements, is_consumed), requirements.end(), has_identity);
+  const auto rank = [&](const auto& item) { return std::pair(!describe(item).first->closes, !describe(item).second); };
+  std::ranges::stable_sort(std::ranges::find_if(requirements, is_consumed), requirements.end(), {}, rank);
 }
 
 }  // namespace konductor::core

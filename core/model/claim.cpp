@@ -111,6 +111,15 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
   if (kind.has_outcomes()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
 }
 
+void read_place(const json& object, Claim& claim) {
+  claim.spec.is_after_opening = kube::annotation_at(object, after_opening_annotation) == "true";
+  const auto text = kube::annotation_at(object, waiting_since_annotation);
+  if (text.empty()) return;
+  // To plugins, the time 0 means a claim that the host lacks.
+  if (const auto since = kube::parse_rfc3339(text); since && *since > kube::WallTime{})
+    claim.spec.head_start = std::max<std::int64_t>(claim.spec.requested_at - since->time_since_epoch().count(), 0);
+}
+
 void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
   const auto annotation = [&object](const char* key) { return kube::annotation_at(object, key); };
   claim.spec.is_irrevocable = annotation(irrevocable_annotation) == "true";
@@ -122,7 +131,7 @@ void read_work(const json& object, const KindDeclaration& kind, Claim& claim) {
   claim.spec.is_overtaken = !annotation(overtaken_annotation).empty();
   if (annotation(work_annotation).empty()) return;
   // A creation time in the future would displace all later work, so it is ignored.
-  if (const auto age = parse_work_age(annotation(work_annotation)); age && age->created <= claim.spec.requested_at)
+  if (const auto age = parse_work_age(annotation(work_annotation)); age && age->created <= claim.queued_at())
     claim.spec.work = *age;
 }
 
@@ -225,6 +234,7 @@ Result<Claim> parse_claim(const json& object, const KindDeclaration& kind) {
     if (owner.kind == kind.names.kind && owner.api_version.starts_with(kind.group))
       claim.metadata.owner_uid = owner.uid.substr(0, max_uid_bytes);
   read_spec(object, kind, claim);
+  if (kind.mode == Mode::granted) read_place(object, claim);
   read_work(object, kind, claim);
   read_status(object, kind, claim);
   read_participant(object, kind, claim);
@@ -260,9 +270,11 @@ bool is_superseded(const Claim& claim) noexcept {
 }
 
 bool served_before(const Claim& lhs, const Claim& rhs) noexcept {
+  const std::int64_t lhs_time = lhs.queued_at();
+  const std::int64_t rhs_time = rhs.queued_at();
   // `lhs` and `rhs` are swapped for the fields in which the higher value comes first.
-  return std::tie(rhs.status.is_reserved, rhs.spec.priority, lhs.spec.requested_at, lhs.metadata.key) <
-         std::tie(lhs.status.is_reserved, lhs.spec.priority, rhs.spec.requested_at, rhs.metadata.key);
+  return std::tie(rhs.status.is_reserved, rhs.spec.priority, lhs_time, lhs.metadata.key) <
+         std::tie(lhs.status.is_reserved, lhs.spec.priority, rhs_time, rhs.metadata.key);
 }
 
 }  // namespace konductor::core

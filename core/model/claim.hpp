@@ -68,6 +68,8 @@ struct Claim {
     std::vector<FieldValue> fields;  // the values of KindDeclaration::claim_fields
     // From annotations:
     Intent intent = Intent::acquire;
+    std::int64_t head_start = 0;  // how long before `requested_at` the waiting_since_annotation lies
+    bool is_after_opening = false;
     bool is_overtaken = false;    // newer work with the same key has started
     bool is_irrevocable = false;  // its work cannot be stopped
     bool is_late = false;         // it was created after its primitive opened
@@ -103,6 +105,8 @@ struct Claim {
   std::string participant;    // whom the claim counts for, so that retries count once; empty: unknown or unused
   bool names_itself = false;  // `participant` is from the spec, and was not derived from the Pod
 
+  /// Returns the time that gives the claim its age in the queue.
+  [[nodiscard]] std::int64_t queued_at() const noexcept { return spec.requested_at - spec.head_start; }
   /// Returns whether the claim has a consumed grant: it used up units, and holds none.
   [[nodiscard]] bool is_used_up() const noexcept { return status.phase == Phase::granted && status.held_units == 0; }
   /// Returns whether the claim waits for its owner, who has only announced or reserved it so far. It asks for no grant

@@ -16,6 +16,12 @@ inline constexpr const char* work_annotation = "sync.konductor.io/work-created";
 inline constexpr const char* overtaken_annotation = "sync.konductor.io/overtaken";  // by newer work with its key
 /// Says that the claim's work cannot be stopped, as Konductor cannot stop a gated Pod that it has started.
 inline constexpr const char* irrevocable_annotation = "sync.konductor.io/irrevocable";
+/// The time from which a claim counts as waiting. It lets a workload keep its place when its claim is created late, or
+/// again. Only users who may act for others can set it: see mandatory_guards().
+inline constexpr const char* waiting_since_annotation = "sync.konductor.io/waiting-since";
+/// Says that an opening has just let the claim's work continue, so other claims may be on their way. The operator
+/// collects such claims for a moment before it decides on them. Otherwise the quickest request would win.
+inline constexpr const char* after_opening_annotation = "sync.konductor.io/after-opening";
 
 enum class Intent {
   acquire,  // the claim asks for its grant

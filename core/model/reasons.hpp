@@ -95,6 +95,10 @@ inline constexpr const char* pod_is_participant_reason = "PodIsParticipant";
 /// Not ready: The plugin cannot use the `spec`, so correct it. Holders keep their claims in the meantime.
 inline constexpr const char* invalid_spec = "InvalidSpec";
 
+/// Waiting claim: The operator cannot decide on the primitive, for example because its `spec` is invalid. Fix the cause
+/// that the message names. The work holds none of its other locks in the meantime.
+inline constexpr const char* cannot_decide = "CannotDecide";
+
 /// Not ready: Somebody has edited `status.ledger`. [Reset the ledger](docs/troubleshooting.md#ledgerunreadable).
 inline constexpr const char* ledger_unreadable = "LedgerUnreadable";
 

@@ -50,4 +50,15 @@ ReservationStep next_reservation_step(std::span<const ReservationState> states, 
   return {first(ReservationState::confirmed) == none ? Kind::start : Kind::wait};
 }
 
+ReservationStep next_step_with_closing(std::span<const ReservationState> states, std::size_t closing,
+                                       kube::Duration waited, int yields) {
+  using Kind = ReservationStep::Kind;
+  const auto of_closing = next_reservation_step(states.first(closing), waited, yields);
+  auto of_others = next_reservation_step(states.subspan(closing), waited, yields);
+  of_others.index += closing;
+  const bool are_others_ready = of_others.kind == Kind::confirm || of_others.kind == Kind::start;
+  if (of_closing.kind == Kind::drop || (are_others_ready && of_closing.kind != Kind::start)) return of_closing;
+  return of_others;
+}
+
 }  // namespace konductor::core

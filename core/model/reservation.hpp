@@ -45,4 +45,11 @@ struct ReservationStep {
 [[nodiscard]] ReservationStep next_reservation_step(std::span<const ReservationState> states, kube::Duration waited,
                                                     int yields);
 
+/// Like next_reservation_step(), but the first `closing` states belong to primitives that can close, and that have
+/// answered their claims. These reservations are never yielded, because they block nobody. They are confirmed when all
+/// other claims are reserved, and must be granted before any other claim is confirmed. So if a primitive closes at the
+/// last moment, no units of another primitive are used up.
+[[nodiscard]] ReservationStep next_step_with_closing(std::span<const ReservationState> states, std::size_t closing,
+                                                     kube::Duration waited, int yields);
+
 }  // namespace konductor::core

@@ -381,7 +381,7 @@ Requirements WorkloadView::requirements_of(const Workload& workload) const {
   auto requirements = jobs::requirements_of(workload, kinds_);
   if (const auto* known = find(workload.key()))
     drop_unexpected_identities(requirements, known->claims, known->identity_refusals);
-  core::put_identities_first(requirements.all, [](const auto& requirement) {
+  core::order_consumed_grants(requirements.all, [](const auto& requirement) {
     return std::pair(requirement.kind, requirement.fields.contains(requirement.kind->identity_field));
   });
   for (auto& requirement : requirements.all) {

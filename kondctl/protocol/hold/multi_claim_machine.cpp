@@ -33,34 +33,13 @@ std::optional<std::size_t> part_index_of(const MachineEvent& event) {
   return std::nullopt;
 }
 
-/// Like core::next_reservation_step(), but the first `closing` states belong to primitives that can close, and that
-/// have answered their claims. The machine never yields these reservations, because only they show that a primitive
-/// closes. They are confirmed when all other claims are reserved, and must be granted before any other claim is
-/// confirmed. So if a primitive closes at the last moment, no units of another primitive are used up.
-core::ReservationStep next_step_with_closing(std::span<const core::ReservationState> states, std::size_t closing,
-                                             Duration waited, int yields) {
-  using Kind = core::ReservationStep::Kind;
-  const auto of_closing = core::next_reservation_step(states.first(closing), waited, yields);
-  auto of_others = core::next_reservation_step(states.subspan(closing), waited, yields);
-  of_others.index += closing;
-  const bool are_others_ready = of_others.kind == Kind::confirm || of_others.kind == Kind::start;
-  if (of_closing.kind == Kind::drop || (are_others_ready && of_closing.kind != Kind::start)) return of_closing;
-  return of_others;
-}
-
 }  // namespace
 
 MultiClaimMachine::MultiClaimMachine(std::vector<RequiredClaim> required_claims, MonoTime started) : started_(started) {
-  // Among the consumed grants, those with an identity come first. Work that waits for its own key then reserves nothing
-  // that other keys need.
-  core::put_identities_first(required_claims, [](const RequiredClaim& required) {
+  core::order_consumed_grants(required_claims, [](const RequiredClaim& required) {
     return std::pair(required.request.kind, required.has_identity);
   });
   const auto closes = [](const RequiredClaim& required) { return required.request.kind->closes; };
-  const auto consumes = [](const RequiredClaim& required) { return required.request.kind->consumes(); };
-  // The consumed grants are last in the order. Among them, the primitives that can close come first. Every kind
-  // that can close has consumed grants.
-  std::stable_partition(std::ranges::find_if(required_claims, consumes), required_claims.end(), closes);
   // A single claim simply waits until its primitive opens, because there is no other claim to give up.
   if (required_claims.size() > 1) closing_ = static_cast<std::size_t>(std::ranges::count_if(required_claims, closes));
   std::size_t consumed = 0;
@@ -338,7 +317,7 @@ bool MultiClaimMachine::acquire_reserved() {
     if (states.back() == core::ReservationState::waiting && !waited)
       waited = now_.mono - attempt.queued_since.value_or(now_.mono);
   }
-  const auto next = next_step_with_closing(states, closing_, waited.value_or(Duration{0}), yields_);
+  const auto next = core::next_step_with_closing(states, closing_, waited.value_or(Duration{0}), yields_);
   const std::size_t index = reserved_from_ + next.index;
   switch (next.kind) {
     case Kind::wait:

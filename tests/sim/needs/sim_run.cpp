@@ -29,7 +29,7 @@ std::vector<kondctl::RequiredClaim> needs_of(const Cast& cast, const Work& work)
     return core::acquisition_rank(*one.request.kind, one.request.primitive.ns, one.request.primitive.name);
   });
   // Each lane serves one claim here, so the lanes must have the machine's order.
-  core::put_identities_first(all, [](const auto& one) { return std::pair(one.request.kind, one.has_identity); });
+  core::order_consumed_grants(all, [](const auto& one) { return std::pair(one.request.kind, one.has_identity); });
   const auto consumed = std::ranges::find_if(all, [](const auto& one) { return one.request.kind->consumes(); });
   std::stable_partition(consumed, all.end(), [](const auto& one) { return one.request.kind->closes; });
   return all;
