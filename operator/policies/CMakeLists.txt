@@ -6,6 +6,7 @@ konductor_library(operator_policies
     granted_policy.cpp
     granted_policy_undecided.cpp
     ledger_rebase.cpp
+    opening_collection.cpp
     terminating_namespaces.cpp
     participant_finder.cpp
     replacement.cpp
@@ -16,6 +17,7 @@ konductor_library(operator_policies
     counted_policy.hpp
     granted_policy.hpp
     ledger_rebase.hpp
+    opening_collection.hpp
     terminating_namespaces.hpp
     participant_finder.hpp
     replacement.hpp

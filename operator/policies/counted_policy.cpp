@@ -109,8 +109,8 @@ void CountedPolicy::on_response(const InFlight& context, const Result<kube::Resp
 
 Result<core::Decision> CountedPolicy::decide_at(kube::WallTime time, const Entry& entry, kube::Now now) const {
   const core::Ledger no_ledger;
-  const auto is_eligible = [&](const core::Claim& claim) {
-    return core::may_count(*entry.primitive, claim) && !replacements_.is_unsettled(entry, claim);
+  const auto is_eligible = [&](const core::KnownClaim& known) {
+    return core::may_count(*entry.primitive, known.claim) && !replacements_.is_unsettled(entry, known.claim);
   };
   return use_.decider.decide_at(time, entry, {no_ledger, is_eligible}, now);
 }

@@ -58,6 +58,7 @@ GrantedPolicy::GrantedPolicy(const Uses& uses)
 
 bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*now*/) {
   binder_.add(entry, known.claim);
+  if (OpeningCollection::is_arrival(known.claim)) collections_[entry].add(known.notes.first_seen);
   return true;
 }
 
@@ -66,6 +67,7 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
   core::Ledger ledger = ledger_of(entry);
   if (use_.withholding.is_active(now.mono)) entry.requeue_at(use_.withholding.end());
+  if (const auto end = std::as_const(collections_)[entry].active_until(now.mono)) entry.requeue_at(*end);
   // Publish recorded grants first, because the next decision may take a while.
   if (publish_grants(entry, ledger, now)) return entry.enqueue();
   if (const auto at = use_.status.next_write(entry); now.mono < at) return entry.requeue_at(at);
@@ -123,7 +125,11 @@ void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now n
 
 Result<core::Decision> GrantedPolicy::call_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
   const auto& primitive = *entry.primitive;
-  const auto is_eligible = [&](const core::Claim& claim) { return may_serve(primitive, claim); };
+  const auto& collection = collections_[entry];
+  // A hidden claim gets no verdict, so it stays open, and its partition is not parked.
+  const auto is_eligible = [&](const core::KnownClaim& known) {
+    return may_serve(primitive, known.claim) && !collection.hides(known, now.mono);
+  };
   Decider::PolicyInput policy_input{ledger, is_eligible, use_.withholding.is_active(now.mono)};
   policy_input.held_without_claim = deleted_holders(use_.claims, entry, ledger);
   return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, policy_input, now);
@@ -141,6 +147,7 @@ void GrantedPolicy::on_response(const InFlight& context, const Result<kube::Resp
 void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
   binder_.forget(primitive);
   terminating_.forget(primitive);
+  collections_.forget(primitive);
   blocked_since_.forget(primitive);
   reserving_.forget(primitive);
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "operator/policies/binder.hpp"
+#include "operator/policies/opening_collection.hpp"
 #include "operator/policies/serving_policy.hpp"
 #include "operator/policies/terminating_namespaces.hpp"
 #include "operator/policies/withholding.hpp"
@@ -75,6 +76,7 @@ class GrantedPolicy final : public ServingPolicy {
   Uses use_;
   Binder binder_;
   TerminatingNamespaces terminating_;
+  PerPrimitive<OpeningCollection> collections_;
   PerPrimitive<std::optional<kube::MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
   PerPrimitive<std::vector<std::string>> reserving_;           // keys of the claims given to publish_reservation()
 };

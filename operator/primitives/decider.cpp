@@ -84,7 +84,7 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
   const auto& by_age = use_.claims.of(entry.name);
   const auto by_fairness = is_fair ? core::in_turn(by_age, policy_input.ledger.served) : core::ClaimView::Ordered{};
   const auto may_be_served = [&](const core::KnownClaim& known) {
-    return !known.is_ending() && policy_input.is_eligible(known.claim) && !use_.fields.hides(known.claim);
+    return !known.is_ending() && policy_input.is_eligible(known) && !use_.fields.hides(known.claim);
   };
   const auto end_of_ttl = [&](const core::KnownClaim& known) -> std::int64_t {
     if (!core::holds(known.claim.status.phase)) return 0;

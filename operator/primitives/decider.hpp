@@ -29,7 +29,7 @@ class Decider {
   /// What a ServingPolicy adds to the input of a decision.
   struct PolicyInput {
     const core::Ledger& ledger;
-    std::function<bool(const core::Claim&)> is_eligible;  // whether the primitive with this UID may serve the claim
+    std::function<bool(const core::KnownClaim&)> is_eligible;  // whether this decision may serve the claim
     bool withholds_grants = false;
     std::map<std::string, std::int64_t> held_without_claim = {};  // units of deleted claims whose Pods may still run
   };

@@ -29,6 +29,7 @@ konductor_test(NAME unit_engine
     engine/turns_test.cpp
     policies/binding_test.cpp
     policies/ledger_rebase_test.cpp
+    policies/opening_collection_test.cpp
     policies/replacement_test.cpp
     primitives/due_queue_test.cpp
     primitives/hot_loop_detector_test.cpp
