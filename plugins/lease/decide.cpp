@@ -67,7 +67,7 @@ Queue queue_order(const Spec& spec, std::span<const HandOver> hand_overs, std::s
   std::vector<order::Claim> requests;
   requests.reserve(claims.size());
   for (const ClaimIn& claim : claims) requests.push_back(claim.request);
-  const order::Line line(rules, requests, now);
+  const order::Line line(rules, requests, now, /*max_units=*/1);
   Queue queue;
   for (std::size_t position = 0; position < line.size(); ++position)
     if (!requests[line[position]].holds) queue.push_back(line[position]);

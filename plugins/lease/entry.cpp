@@ -184,4 +184,4 @@ constexpr konductor_kind lease =
 }  // namespace
 }  // namespace konductor::lease
 
-KONDUCTOR_PLUGIN("lease", "0.5.1", 4, &konductor::lease::lease);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("lease", "0.5.2", 4, &konductor::lease::lease);  // 4: the oldest ABI minor it runs on

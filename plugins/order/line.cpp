@@ -1,13 +1,17 @@
 #include "order/line.hpp"
 
 #include <algorithm>
+#include <compare>
+#include <functional>
+#include <queue>
 #include <string_view>
 #include <tuple>
 #include <unordered_map>
+#include <utility>
 
 // This file has two algorithms, which share the model of aging below (Growth).
-// - Line sorts the waiting claims by effective priority and age. If keys or namespaces take turns, apply_round_robin()
-//   then reorders the claims of equal effective priority.
+// - Line sorts the waiting claims by effective priority and age. If keys or namespaces take turns, apply_turns() then
+//   reorders the claims of equal effective priority.
 // - next_to_fit() predicts when aging will change the head of the line, so that the caller can decide again then.
 namespace konductor::order {
 namespace {
@@ -57,77 +61,151 @@ std::int64_t phase_of(const Rules& rules, std::int64_t now) {
 /// A waiting claim with its sort keys. `level` ranks its effective priority.
 struct Entry {
   std::int64_t level = 0;
+  bool stays_first = false;
   std::int64_t created = 0;
   std::size_t index = 0;
-  // Set by apply_round_robin():
-  std::size_t round = 0;         // how many claims of its queue come before this claim
-  std::int64_t last_served = 0;  // of its queue
-  std::size_t queue_start = 0;   // the position of its queue's first claim before the reordering
 };
 
 /// Selects what a queue is: all claims of one namespace, or all claims of one key.
-struct QueueFields {
-  std::string_view Claim::* name;
-  std::int64_t Claim::* last_served;
+enum class QueueOf { ns, key };
+
+/// Of two queues, the one with the lower Turn is next.
+struct Turn {
+  std::int64_t held = 0;          // the units that count against the queue
+  std::size_t last_position = 0;  // of its last claim in the line so far, from 1; 0: it has none
+  std::int64_t last_served = 0;
+  auto operator<=>(const Turn&) const = default;
 };
 
-/// Reorders the claims of each level so that the queues take turns. `entries` must be sorted by level.
-///
-/// The loop numbers the claims of each queue and level from 0, and that number is the claim's round. The sort then
-/// orders each level by round. Within a round, the least recently served queue comes first, or else the queue with the
-/// earliest claim. A claim that cannot be granted stays in round 0, and does not use a turn of its queue.
-///
-/// Invariants, for the claims that can be granted:
-/// 1. No claim overtakes a claim of a higher level, because the level is the first sort key.
-/// 2. Within a level, every queue's first claim comes before any queue's second claim, and so on.
-/// 3. The claims of one queue keep their order, because their rounds increase. So Line can apply this function to the
-///    keys and then to the namespaces, and each namespace keeps the order that the turns of the keys gave its claims.
-///
-/// Example: the namespaces a, b and c have the claims a1 a2 a3 b1 c1 b2 on one level. If no namespace was served
-/// before, the result is a1 b1 c1 a2 b2 a3. If a was served last, b before that, and c never, the result is c1 b1 a1 b2
-/// a2 a3.
-void apply_round_robin(std::vector<Entry>& entries, std::span<const Claim> claims, QueueFields by,
-                       std::int64_t max_units) {
-  struct Queue {
-    std::size_t queue_start = 0;
-    std::size_t turns = 0;  // its claims so far
-  };
-  std::unordered_map<std::string_view, Queue> queues;  // of one level
-  for (std::size_t i = 0; i < entries.size(); ++i) {
-    // Each level starts with a new map, because clear() would visit each bucket of the old map.
-    if (i > 0 && entries[i].level != entries[i - 1].level) queues = decltype(queues)();
-    Entry& entry = entries[i];
-    const Claim& claim = claims[entry.index];
-    entry.round = 0;
-    entry.last_served = claim.*by.last_served;
-    entry.queue_start = i;
-    // Skip a claim that cannot be granted. It would always be first in its queue, and starve the claims behind it.
-    if (units_of(claim) > max_units || claim.is_ungrantable) continue;
-    Queue& queue = queues.try_emplace(claim.*by.name, Queue{i, 0}).first->second;
-    entry.queue_start = queue.queue_start;
-    entry.round = queue.turns++;
+/// What each queue holds. Claims that are already in the line count as granted.
+class Shares {
+ public:
+  /// If `max_units` is 1, nothing is held at the moment of a grant, so no units are counted.
+  Shares(std::span<const Claim> claims, QueueOf by, std::int64_t now, std::int64_t max_units)
+      : by_(by), now_(bounded(now)), max_units_(max_units) {
+    for (const Claim& claim : claims)
+      if (claim.holds) add(shares_[name_of(claim)], claim, claim.granted_at > 0 ? claim.granted_at : now_);
   }
-  std::ranges::sort(entries, [](const Entry& lhs, const Entry& rhs) {
-    // The levels are swapped, so that the highest comes first.
-    return std::tie(rhs.level, lhs.round, lhs.last_served, lhs.queue_start) <
-           std::tie(lhs.level, rhs.round, rhs.last_served, rhs.queue_start);
-  });
+
+  [[nodiscard]] std::string_view name_of(const Claim& claim) const { return by_ == QueueOf::ns ? claim.ns : claim.key; }
+
+  /// Returns the turn of a queue whose next claim is `claim`.
+  [[nodiscard]] Turn turn_of(const Claim& claim) const {
+    const auto found = shares_.find(name_of(claim));
+    const Share share = found == shares_.end() ? Share{} : found->second;
+    Turn turn{share.held, share.last_position, by_ == QueueOf::ns ? claim.last_served : claim.key_last_served};
+    if (by_ == QueueOf::key && claim.key_left_out > 0) {
+      turn.held += std::min(claim.key_left_out, max_magnitude);
+    } else if (std::max(share.newest_grant, claim.created) <= now_ - max_deferral) {
+      turn.held = 0;
+    }
+    return turn;
+  }
+
+  /// Counts a claim that has got its place in the line. A claim that cannot be granted does not count, because it
+  /// would stay at the head of its queue, and the claims behind it would starve.
+  void line_up(const Claim& claim) {
+    if (units_of(claim) > max_units_ || claim.is_ungrantable || (by_ == QueueOf::ns && claim.is_key_full)) return;
+    Share& share = shares_[name_of(claim)];
+    add(share, claim, now_);
+    share.last_position = ++lined_up_;
+  }
+
+ private:
+  struct Share {
+    std::int64_t held = 0;
+    std::int64_t newest_grant = 0;  // among its holders
+    std::size_t last_position = 0;
+  };
+
+  void add(Share& share, const Claim& claim, std::int64_t granted_at) const {
+    if (max_units_ > 1) share.held = std::min(share.held + std::min(units_of(claim), max_magnitude), max_magnitude);
+    share.newest_grant = std::max(share.newest_grant, granted_at);
+  }
+
+  QueueOf by_;
+  std::int64_t now_;
+  std::int64_t max_units_;
+  std::unordered_map<std::string_view, Share> shares_;
+  std::size_t lined_up_ = 0;
+};
+
+/// Appends the claims of one level to `line`. Each step takes the next claim of the queue that has the lowest Turn, or
+/// else the earliest claim.
+void append_level(std::span<const Entry> level, std::span<const Claim> claims, Shares& shares,
+                  std::vector<Entry>& line) {
+  struct Head {
+    bool yields = true;  // false: the claim stays first
+    Turn turn;
+    std::size_t position = 0;  // in `level`
+    auto operator<=>(const Head&) const = default;
+  };
+  const auto head_at = [&](std::size_t i) {
+    return Head{!level[i].stays_first, shares.turn_of(claims[level[i].index]), i};
+  };
+  std::vector<std::size_t> next(level.size());              // the position of the queue's next claim; 0: none
+  std::unordered_map<std::string_view, std::size_t> tails;  // the position of each queue's last claim so far
+  std::priority_queue<Head, std::vector<Head>, std::greater<>> heads;
+  for (std::size_t i = 0; i < level.size(); ++i) {
+    const auto [tail, is_new] = tails.try_emplace(shares.name_of(claims[level[i].index]), i);
+    if (is_new) {
+      heads.push(head_at(i));
+    } else {
+      next[tail->second] = i;
+      tail->second = i;
+    }
+  }
+  while (!heads.empty()) {
+    const std::size_t i = heads.top().position;
+    heads.pop();
+    line.push_back(level[i]);
+    shares.line_up(claims[level[i].index]);
+    if (next[i] != 0) heads.push(head_at(next[i]));
+  }
+}
+
+/// Reorders the claims of each level so that the queues share the units. `entries` must be sorted by level.
+///
+/// Invariants:
+/// 1. No claim overtakes a claim of a higher level.
+/// 2. Within a level, a claim that stays first is first. After it, the queue that holds the fewest units is next, and
+///    of those the queue that was served least recently. The claims ahead in the line count as granted, so one
+///    decision grants in the same order as a decision for each grant would.
+/// 3. A queue counts as holding nothing if both its next claim and all its holders are `max_deferral` old. So it comes
+///    before each queue that was served since, even if its holders never leave. It does not simply come first: a
+///    holder that has left is unknown here, so an old backlog would be first at every handoff.
+/// 4. The claims of one queue keep their order. So Line can apply this function to the keys and then to the
+///    namespaces, and each namespace keeps the order that the turns of the keys gave its claims.
+///
+/// Example: the namespaces a, b and c have the claims a1 a2 a3 b1 c1 b2 on one level, and none was served before. The
+/// result is a1 b1 c1 a2 b2 a3. If a holds two units, the result is b1 c1 b2 a1 a2 a3.
+void apply_turns(std::vector<Entry>& entries, std::span<const Claim> claims, Shares shares) {
+  std::vector<Entry> line;
+  line.reserve(entries.size());
+  for (auto begin = entries.begin(); begin != entries.end();) {
+    const auto is_lower = [&](const Entry& entry) { return entry.level != begin->level; };
+    const auto end = std::ranges::find_if(begin, entries.end(), is_lower);
+    append_level({begin, end}, claims, shares, line);
+    begin = end;
+  }
+  entries = std::move(line);
 }
 
 /// A claim that can come to the head of the line within one period.
 struct Candidate {
-  std::int64_t phase = 0;            // when its priority rises in each period
-  std::int64_t last_served = 0;      // of its namespace; 0 without round robin
-  std::int64_t key_last_served = 0;  // the same of its key
+  std::int64_t phase = 0;  // when its priority rises in each period
+  bool yields = true;      // false: the claim stays first
+  Turn of_namespace = {};  // all 0 unless namespaces take turns
+  Turn of_key = {};        // likewise
   std::int64_t created = 0;
   std::size_t index = 0;
   bool has_top_base = false;  // false: its base is 1 below the highest base
   bool fits = false;          // into the free units
 
-  /// Compares claims of one level. With round robin, this order is valid only for finding the head.
+  /// Compares claims of one level. With turns, this order is valid only for finding the head.
   [[nodiscard]] bool is_before(const Candidate& other) const {
-    return std::tie(last_served, key_last_served, created, index) <
-           std::tie(other.last_served, other.key_last_served, other.created, other.index);
+    return std::tie(yields, of_namespace, of_key, created, index) <
+           std::tie(other.yields, other.of_namespace, other.of_key, other.created, other.index);
   }
 };
 
@@ -146,15 +224,20 @@ std::vector<Candidate> candidates(const Rules& rules, std::span<const Claim> cla
   std::int64_t top_base = growths.front().base;
   for (const Growth& growth : growths) top_base = std::max(top_base, growth.base);
 
+  std::optional<Shares> namespaces;
+  std::optional<Shares> keys;
+  if (rules.takes_turns) namespaces.emplace(claims, QueueOf::ns, now, max_magnitude);
+  if (rules.keys_take_turns) keys.emplace(claims, QueueOf::key, now, max_magnitude);
   std::vector<Candidate> found;
   for (std::size_t i = 0; i < in_line.size(); ++i) {
     if (growths[i].base < top_base - 1) continue;
     const Claim& claim = claims[in_line[i]];
-    const std::int64_t last_served = rules.takes_turns ? claim.last_served : 0;
-    const std::int64_t key_last_served = rules.keys_take_turns ? claim.key_last_served : 0;
+    const Turn of_namespace = namespaces ? namespaces->turn_of(claim) : Turn{};
+    const Turn of_key = keys ? keys->turn_of(claim) : Turn{};
     found.push_back({.phase = growths[i].phase,
-                     .last_served = last_served,
-                     .key_last_served = key_last_served,
+                     .yields = !claim.stays_first,
+                     .of_namespace = of_namespace,
+                     .of_key = of_key,
                      .created = claim.created,
                      .index = in_line[i],
                      .has_top_base = growths[i].base == top_base,
@@ -172,23 +255,25 @@ std::int64_t requested_priority(const Rules& rules, const Claim& claim) {
 }
 
 Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, std::int64_t max_units)
-    : is_input_order_(rules.priority_aging <= 0 && !rules.max_priority && !rules.takes_turns && !rules.keys_take_turns),
-      count_(claims.size()) {
+    : is_input_order_(rules.priority_aging <= 0 && !rules.max_priority && !rules.has_turns()), count_(claims.size()) {
   if (is_input_order_) return;
   std::vector<Entry> entries;
   const std::int64_t phase = phase_of(rules, now);
   for (std::size_t i = 0; i < claims.size(); ++i) {
     if (claims[i].holds) continue;
-    entries.push_back(
-        {.level = growth_of(rules, claims[i], now).level(phase), .created = claims[i].created, .index = i});
+    entries.push_back({.level = growth_of(rules, claims[i], now).level(phase),
+                       .stays_first = claims[i].stays_first,
+                       .created = claims[i].created,
+                       .index = i});
   }
   std::ranges::sort(entries, [](const Entry& lhs, const Entry& rhs) {
-    // The levels are swapped, so that the highest comes first.
-    return std::tie(rhs.level, lhs.created, lhs.index) < std::tie(lhs.level, rhs.created, rhs.index);
+    // The first two fields are swapped, so that the highest value comes first.
+    return std::tie(rhs.level, rhs.stays_first, lhs.created, lhs.index) <
+           std::tie(lhs.level, lhs.stays_first, rhs.created, rhs.index);
   });
-  // The keys come first, because the last reordering takes precedence (invariant 3 of apply_round_robin()).
-  if (rules.keys_take_turns) apply_round_robin(entries, claims, {&Claim::key, &Claim::key_last_served}, max_units);
-  if (rules.takes_turns) apply_round_robin(entries, claims, {&Claim::ns, &Claim::last_served}, max_units);
+  // The keys come first, because the last reordering takes precedence (invariant 4 of apply_turns()).
+  if (rules.keys_take_turns) apply_turns(entries, claims, Shares(claims, QueueOf::key, now, max_units));
+  if (rules.takes_turns) apply_turns(entries, claims, Shares(claims, QueueOf::ns, now, max_units));
   order_.reserve(entries.size());
   for (const Entry& entry : entries) order_.push_back(entry.index);
 }

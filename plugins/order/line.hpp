@@ -16,11 +16,11 @@ std::int64_t requested_priority(const Rules& rules, const Claim& claim);
 
 /// The queue of a Semaphore or Lease. The highest effective priority comes first, then the oldest claim, then the order
 /// of the input. The effective priority is min(priority, maxPriority) + floor(waited / priorityAging). Among claims of
-/// equal effective priority, namespaces or keys may take turns. If the spec has none of these fields, the order
-/// is that of the input, and nothing is copied or sorted.
+/// equal effective priority, namespaces or keys may take turns: the one that holds the fewest units is next. If the
+/// spec has none of these fields, the order is that of the input, and nothing is copied or sorted.
 class Line {
  public:
-  /// A claim for more than `max_units` cannot be granted, so the round robin skips it.
+  /// A claim for more than `max_units` cannot be granted, so it uses no turn.
   Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now,
        std::int64_t max_units = std::numeric_limits<std::int64_t>::max());
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <unordered_map>
 
 // One decision of a Semaphore has these steps:
 // 1. order::Line puts the waiting claims into the order in which they are served.
@@ -16,6 +17,9 @@
 //
 // Example: the limit is 5, a holder has 2 permits, and the claims A, B and C request 2, 2 and 1. A is granted, and B
 // does not fit. C would fit, but waits behind B, because otherwise small claims could keep B waiting for ever.
+//
+// If keys or namespaces take turns, each release changes the line. The permits that were left free for B would then go
+// to a key that now holds fewer than B's key. So the decision names B, and B stays first in later decisions.
 namespace konductor::semaphore {
 namespace {
 
@@ -29,8 +33,9 @@ std::int64_t saturating_add(std::int64_t a, std::int64_t b) {
 struct Served {
   std::vector<std::size_t> grants;
   std::int64_t in_use = 0;
-  bool cut_short = false;    // max_grants ended the decision too early
-  bool reached_end = false;  // the line ended while permits were free
+  bool cut_short = false;                // max_grants ended the decision too early
+  bool reached_end = false;              // the line ended while permits were free
+  std::optional<std::size_t> too_large;  // the claim that did not fit into the permits that are still free
 };
 
 /// Grants permits from the head of the line, until a claim does not fit. The line may contain holders, which are
@@ -50,6 +55,7 @@ Served serve(std::int64_t limit, std::span<const ClaimIn> claims, const order::L
     if (claims[i].holds || units > limit) continue;
     if (units > limit - served.in_use) {
       if (claims[i].no_wait) continue;
+      served.too_large = i;
       break;
     }
     if (served.grants.size() >= max_grants) {
@@ -122,8 +128,8 @@ bool blocks(const ClaimIn& claim, std::int64_t limit) {
   return !claim.no_wait && units_of(claim) <= limit;
 }
 
-/// Returns when aging will bring a claim that fits to the head of the line. Grants also change which namespace is next,
-/// but the host decides again after each grant anyway.
+/// Returns when aging will bring a claim that fits to the head of the line. Grants and a new first claim also change
+/// the turns, but the host decides again after it has stored them.
 std::optional<std::int64_t> next_grant_by_aging(const Spec& spec, std::span<const ClaimIn> claims,
                                                 const Decision& decision, const Keys& keys, std::int64_t now) {
   if (spec.order.priority_aging <= 0 || decision.status.available == 0) return std::nullopt;
@@ -157,6 +163,37 @@ std::vector<Wait> waits_of(const Spec& spec, std::span<const ClaimIn> claims, co
     if (blocks(claim, status.permits)) ++ahead;
   }
   return waits;
+}
+
+/// Returns the claims with the fields that the turns need from `keys` and `sums`.
+std::vector<ClaimIn> with_turn_fields(std::span<const ClaimIn> claims, const Keys& keys, std::span<const KeySum> sums) {
+  std::unordered_map<std::string_view, std::int64_t> left_out;
+  for (const KeySum& sum : sums) left_out.emplace(sum.key, sum.units);
+  std::vector<ClaimIn> completed(claims.begin(), claims.end());
+  for (std::size_t i = 0; i < completed.size(); ++i) {
+    ClaimIn& claim = completed[i];
+    if (claim.holds) continue;
+    if (const auto sum = left_out.find(claim.key); sum != left_out.end()) claim.key_left_out = sum->second;
+    claim.is_ungrantable = keys.is_denied(i) || keys.is_announced(i) || keys.is_paused(i) || keys.exceeds(i);
+    claim.is_key_full = !keys.fits(i);
+    if (claim.is_ungrantable || claim.is_key_full) claim.stays_first = false;
+  }
+  return completed;
+}
+
+/// Returns the claim that stays first in the next decision. The previous one also stays if a higher priority has taken
+/// the permits that were left free for it.
+std::optional<std::size_t> next_first(const Spec& spec, std::span<const ClaimIn> claims, const Served& served,
+                                      std::span<const Wait> waits, const Keys& keys) {
+  if (served.too_large) return served.too_large;
+  const auto found = std::ranges::find_if(claims, &ClaimIn::stays_first);
+  if (found == claims.end() || found->holds || !blocks(*found, spec.permits)) return std::nullopt;
+  const auto first = static_cast<std::size_t>(found - claims.begin());
+  if (std::ranges::contains(served.grants, first) || keys.is_denied(first) || !keys.fits(first)) return std::nullopt;
+  // The host may leave a parked claim out of the next decision.
+  const auto wait = std::ranges::find(waits, first, &Wait::claim);
+  if (wait != waits.end() && wait->parks) return std::nullopt;
+  return first;
 }
 
 Phase phase_of(std::int64_t limit, std::int64_t in_use) {
@@ -203,11 +240,16 @@ std::optional<std::string> find_override_warning(const Spec& spec) {
 Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits& limits, std::int64_t now,
                 const LeftOut& left_out, std::span<const KeyIn> keyed) {
   const std::int64_t limit = spec.permits;
-  // A claim above the limit gets no turn in the round robin. With a limit of 0 that would apply to every claim, so a
+  // A claim above the limit uses no turn. With a limit of 0 that would apply to every claim, so a
   // paused Semaphore orders its line as if all claims could be granted.
   const std::int64_t max_units = limit > 0 ? limit : unbounded;
-  const order::Line line(spec.order, claims, now, max_units);
   Keys keys(spec, claims, keyed, left_out.keys);
+  std::vector<ClaimIn> completed;
+  if (spec.order.has_turns()) {
+    completed = with_turn_fields(claims, keys, left_out.keys);
+    claims = completed;
+  }
+  const order::Line line(spec.order, claims, now, max_units);
   Served served = serve(limit, claims, line, limits.max_grants, left_out, keys);
   const auto holding = std::ranges::count_if(claims, &ClaimIn::holds);
 
@@ -230,6 +272,7 @@ Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits&
     decision.waits = waits_of(spec, claims, line, served, decision.status, limits.max_messages, keys);
     decision.look_again_at = next_grant_by_aging(spec, claims, decision, keys, now);
   }
+  if (spec.order.has_turns()) decision.stays_first = next_first(spec, claims, served, decision.waits, keys);
   decision.grants = std::move(served.grants);
   set_ready_condition(spec, decision);
   return decision;

@@ -45,6 +45,8 @@ struct Decision {
   std::vector<Denial> denials;                // also if max_grants cut the decision short; they are not in `waits`
   std::vector<std::size_t> replaced;          // holders that are asked to leave for a newer claim of their key
   std::optional<std::int64_t> look_again_at;  // when aging alone makes a grant possible; absent: never
+  /// With turns: the claim for which permits were left free. Later decisions must get it with `stays_first`.
+  std::optional<std::size_t> stays_first;
   Status status;
   std::string_view ready_reason;
   std::string ready_message;
@@ -53,7 +55,7 @@ struct Decision {
 
 /// Serves claims strictly in queue order (order/line.hpp). If the first claim fits the limit but not the free permits,
 /// no claim overtakes it, so large claims do not starve. A claim above the limit is skipped, and a `no_wait` claim
-/// blocks nothing. Holders keep their permits, whatever the limit is. `now` matters only with priorityAging.
+/// blocks nothing. Holders keep their permits, whatever the limit is. `now` matters only with priorityAging or turns.
 /// A claim whose key is full blocks only that key; Keys explains this and `keyed`. With perKey, `left_out` must be
 /// empty or have `is_by_key`.
 Decision decide(const Spec& spec, std::span<const ClaimIn> claims, const Limits& limits, std::int64_t now = 0,

@@ -8,12 +8,15 @@
 #include <konductor/plugin.hpp>
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
-// decide_semaphore() keeps the stored state, which has two independent parts: NewestWork and ServedKeys.
+// decide_semaphore() keeps the stored state, which has three independent parts: NewestWork, ServedKeys, and the UID of
+// the claim that stays first.
 namespace konductor::semaphore {
 namespace {
 
@@ -56,8 +59,9 @@ constexpr konductor_flag when_busy_flag = string_flag(
     "when-busy", "POLICY",
     "Queue (default), KeepNewest or Replace: what a new claim does to older ones of its key; implies --per-key",
     "spec.perKey.whenBusy");
-constexpr konductor_flag order_flag = string_flag(
-    "order", "ORDER", "Age (default), or Turns: the keys take turns; implies --per-key", "spec.perKey.order");
+constexpr konductor_flag order_flag =
+    string_flag("order", "ORDER", "Age (default), or Turns: the key with the fewest permits is next; implies --per-key",
+                "spec.perKey.order");
 constexpr konductor_flag create_flags[] = {required(limit_flag), per_key_flag,      when_busy_flag,
                                            order_flag,           order::aging_flag, order::max_priority_flag};
 constexpr konductor_flag set_flags[] = {limit_flag, per_key_flag,      when_busy_flag,
@@ -90,7 +94,7 @@ constexpr std::string_view spec_begin = R"json({
         "whenBusy": {"type": "string", "enum": ["Queue", "KeepNewest", "Replace"],
           "description": "whenBusy says what happens when a new Permit has the same key and namespace as older Permits. With Queue, the new Permit waits behind the older Permits. With KeepNewest, the operator denies the older Permits that are still waiting. With Replace, the operator also asks the current holder to stop its work. Default: Queue."},
         "order": {"type": "string", "enum": ["Age", "Turns"],
-          "description": "order says which key is served next, among waiting Permits of the same priority. With Age, the key of the oldest Permit is next. With Turns, the key that was served least recently is next. Default: Age."},
+          "description": "order says which key is served next, among waiting Permits of the same priority. With Age, the key of the oldest Permit is next. With Turns, the key that holds the fewest permits is next, and of such keys the key that was served least recently. A key that has waited 5 minutes without a grant counts as holding no permits. Default: Age."},
         "overrides": {"type": "array", "maxItems": 1000, "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["key"],
           "description": "overrides gives individual keys a limit that differs from perKey.permits. It can list at most 1000 keys, without duplicates.",
           "items": {"type": "object", "required": ["key", "permits"], "description": "The limit of one key.",
@@ -179,7 +183,7 @@ std::vector<KeyIn> keys_of(const Spec& spec, const Input& input, const NewestWor
 }
 
 std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<const KeyIn> keyed,
-                               const ServedKeys& served_keys) {
+                               const ServedKeys& served_keys, std::optional<std::string_view> first_uid) {
   std::vector<ClaimIn> claims;
   claims.reserve(input.size());
   for (const Claim claim : input) {
@@ -190,12 +194,13 @@ std::vector<ClaimIn> claims_of(const Spec& spec, const Input& input, std::span<c
                       .created = claim.created(),
                       .ns = claim.namespace_name(),
                       .last_served = claim.last_served()});
-    // Only the round robin of the keys reads the remaining fields.
-    if (!spec.per_key || !spec.order.keys_take_turns || claim.holds()) continue;
-    ClaimIn& waiter = claims.back();
-    waiter.key = keyed[claim.index()].key;
-    waiter.key_last_served = served_keys.last_served(waiter.key);
-    waiter.is_ungrantable = claim.is_announced() || claim.units() > spec.per_key->limit_of(waiter.key);
+    if (!spec.order.has_turns()) continue;
+    ClaimIn& added = claims.back();
+    added.granted_at = claim.granted_at();
+    added.stays_first = claim.uid() == first_uid;
+    if (!spec.order.keys_take_turns) continue;
+    added.key = keyed[claim.index()].key;
+    if (claim.waits()) added.key_last_served = served_keys.last_served(added.key);
   }
   return claims;
 }
@@ -204,6 +209,21 @@ std::vector<KeySum> key_sums_of(const Input& input) {
   std::vector<KeySum> sums(input.partition_count());
   for (std::size_t i = 0; i < sums.size(); ++i) sums[i] = {view(input.partition(i).value), input.partition(i).units};
   return sums;
+}
+
+/// Returns whether the turn of a key depends on when its holders were granted, which their sum does not tell.
+bool needs_grant_times(const Input& input, std::span<const KeySum> sums) {
+  if (sums.empty()) return false;
+  std::unordered_set<std::string_view> waiting_keys;
+  std::unordered_set<std::string_view> deferred_keys;
+  for (const Claim claim : input) {
+    if (!claim.waits()) continue;
+    const std::string_view key = claim.string(key_field).value_or(std::string_view());
+    waiting_keys.insert(key);
+    if (claim.created() <= input.now() - order::max_deferral) deferred_keys.insert(key);
+  }
+  const auto is_deferred = [&](const KeySum& sum) { return deferred_keys.contains(sum.key); };
+  return waiting_keys.size() > 1 && std::ranges::any_of(sums, is_deferred);
 }
 
 /// Passes a decision to the sink, except for its grants.
@@ -231,22 +251,24 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   if (!spec) return Answer::not_understood;
   // With perKey, the first claims of the queue are not enough, so ask the host for the claims by key.
   if (spec->per_key && !input.has_all() && !input.is_partitioned()) return Answer::show_partitions;
-  // A Semaphore stores a state only if newer work displaces older work, or if its keys take turns.
+  // A Semaphore stores a state only if newer work displaces older work, or if keys or namespaces take turns.
   const bool displaces = spec->per_key && spec->per_key->when_busy != WhenBusy::queue;
   if (displaces && input.partition_count() > 0) return Answer::show_all;  // a sum does not tell whose work is older
   const bool takes_turns = spec->order.keys_take_turns;
-  const bool has_state = displaces || takes_turns;
+  const bool has_state = displaces || spec->order.has_turns();
   const auto state = has_state ? JsonObject::parse(input.state()) : JsonObject();
   if (!state) return Answer::not_understood;
   auto newest = displaces ? NewestWork::parse(*state) : NewestWork();
   if (!newest) return Answer::not_understood;
   ServedKeys served_keys = takes_turns ? ServedKeys(*state) : ServedKeys();
+  const auto first_uid = state->string("firstClaim");
 
   const std::vector<KeySum> sums = key_sums_of(input);
+  if (takes_turns && needs_grant_times(input, sums)) return Answer::show_all;
   const LeftOut left_out{input.left_out_units(), input.left_out_waiting(), input.left_out_from(),
                          input.is_partitioned(), sums};
   const std::vector<KeyIn> keyed = keys_of(*spec, input, *newest);
-  const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served_keys);
+  const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served_keys, first_uid);
   const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
   bool has_new_work = false;
@@ -259,10 +281,12 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
     if (takes_turns) served_keys.note(keyed[claim].key);
   }
   const bool has_served_keys = takes_turns && !decision.grants.empty();
-  if (has_new_work || has_served_keys) {
+  const auto next_first_uid = decision.stays_first.transform([&](std::size_t claim) { return input[claim].uid(); });
+  if (has_new_work || has_served_keys || next_first_uid != first_uid) {
     JsonWriter next;
     newest->write(next);
     served_keys.write(next);
+    if (next_first_uid) next.string("firstClaim", *next_first_uid);
     sink.state(next.text());
   }
   report(decision, input, sink);
@@ -334,4 +358,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.6.3", 4, &konductor::semaphore::semaphore);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("semaphore", "0.7.0", 4, &konductor::semaphore::semaphore);  // 4: the oldest ABI minor it runs on

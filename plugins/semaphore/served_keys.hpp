@@ -17,7 +17,7 @@ class ServedKeys {
   static constexpr std::size_t max_keys = 1000;
 
   ServedKeys() = default;
-  /// An unreadable state counts as empty, which only restarts the round robin.
+  /// An unreadable state counts as empty, which only restarts the turns.
   explicit ServedKeys(const plugin::JsonObject& state);
   void write(plugin::JsonWriter& state) const;
 

@@ -190,6 +190,27 @@ def test_keys_take_turns_within_a_priority_also_for_a_new_operator(world: World,
     assert holders_over_time(history.events, one_at_a_time) == expected.split()
 
 
+def test_the_key_with_the_fewest_permits_is_next_and_a_large_claim_stays_first(world: World, ns: str, operator: Operator) -> None:
+    sync = Primitive(world, ns, SEMAPHORE).create(permits=4, perKey={"permits": 8, "order": "Turns"})
+    for claim in ("long-1", "long-2", "short-1", "short-2"):
+        answer(sync, claim, "Granted", key=claim.split("-")[0])
+    answer(sync, "long-large", "Pending", "Waiting", key="long", permits=3)
+    for claim in ("short-3", "short-4"):
+        answer(sync, claim, "Pending", "Waiting", key="short")
+    sync.release("short-1")
+    sync.until("short-3", "Granted")  # although its key was served last
+    shown = sync.kondctl("status").stdout
+    assert shown.index("long-large") < shown.index("short-4"), "both keys hold two permits, so the turns decide"
+
+    sync.release("long-1")
+    sync.shows(available=1)
+    operator.kill()
+    operator.start()
+    sync.release("short-2", "short-3")
+    sync.until("long-large", "Granted")  # although the other key holds nothing now
+    sync.until("short-4", "Pending")
+
+
 def test_a_rotating_pool_gives_the_next_free_item_also_after_a_crash(world: World, ns: str, operator: Operator) -> None:
     pool = Primitive(world, ns, POOL).create(items=["a", "b", "c"])
     names = (f"try-{number}" for number in itertools.count())

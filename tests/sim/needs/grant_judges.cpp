@@ -12,6 +12,8 @@ using Grants = std::span<const ClaimLife>;  // in the order of their tokens
 
 /// Without faults the operator has seen a write, and has acted on it, after this time.
 constexpr Duration seen_within = seconds{1};
+/// A key that has waited this long without a grant counts as holding nothing.
+constexpr Duration max_deferral = std::chrono::minutes{5};
 
 bool pauses(const ClaimLife& claim) {
   return claim.pause > Duration{0};
@@ -48,18 +50,40 @@ bool key_has_room(const Object& object, Grants grants, const ClaimLife& claim, W
          });
 }
 
-/// Returns whether `grant` is the second one of its key while another key of its priority could have gone on.
+/// Returns the permits that the key holds until `at` or longer.
+std::int64_t held_by(Grants grants, const std::string& key, WallTime at) {
+  std::int64_t units = 0;
+  for (const ClaimLife& one : grants)
+    if (one.key == key && one.ended > at) units += one.units;
+  return units;
+}
+
+/// Returns the fewest permits that the operator can have counted against the key of `grant`.
+std::int64_t counted_against(Grants earlier, const ClaimLife& grant) {
+  const bool has_recent_holder = std::ranges::any_of(earlier, [&](const ClaimLife& one) {
+    return one.key == grant.key && one.ended > grant.granted &&
+           grant.granted - one.granted < max_deferral - seen_within - clock_error;
+  });
+  return has_recent_holder ? held_by(earlier, grant.key, grant.granted) : 0;
+}
+
+/// Returns whether `grant` passes another key of its priority that could have gone on, and that either holds fewer
+/// permits, or holds no more and was not served since the previous grant to the key of `grant`.
 bool skips_a_turn(const Object& object, Grants earlier, const ClaimLife& grant) {
   const auto before = std::ranges::find(earlier.rbegin(), earlier.rend(), grant.key, &ClaimLife::key);
-  if (before == earlier.rend() || before->priority != grant.priority) return false;
-  const WallTime from = before->granted - seen_within;
+  if (before == earlier.rend()) return false;
+  const WallTime from = grant.granted - seen_within;
+  const std::int64_t own = counted_against(earlier, grant);
   return std::ranges::any_of(object.claims, [&](const auto& named) {
     const ClaimLife& other = named.second;
     const bool waits =
         other.asked < from && other.ended > grant.granted && (other.token == 0 || other.token > grant.token);
-    const bool had_its_turn = std::ranges::find(earlier.rbegin(), before + 1, other.key, &ClaimLife::key) != before + 1;
-    return waits && !had_its_turn && other.priority == grant.priority &&
-           key_has_room(object, earlier, other, from, grant.granted);
+    if (!waits || other.key == grant.key || other.priority != grant.priority ||
+        !key_has_room(object, earlier, other, from, grant.granted))
+      return false;
+    const std::int64_t held = held_by(earlier, other.key, from);
+    const bool had_its_turn = std::ranges::find(earlier.rbegin(), before, other.key, &ClaimLife::key) != before;
+    return held < own || (held == own && !had_its_turn);
   });
 }
 

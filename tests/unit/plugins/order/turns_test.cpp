@@ -113,54 +113,47 @@ std::int64_t level_of(const Rules& rules, const Claim& claim, std::int64_t now) 
   return rules.priority_aging > 0 ? asked + (now - claim.created) / rules.priority_aging : asked;
 }
 
-/// Checks one place of the line against each claim that is served later.
+/// What a namespace holds, and the token of its last grant. The lower pair is next.
+using Standing = std::pair<std::int64_t, std::int64_t>;
+
+/// Checks one place of the line against a claim of the same level that is served later.
 void expect_right_place(const Claim& next, std::size_t index, const Claim& later, std::size_t later_index,
-                        std::map<std::string_view, int>& turns) {
+                        std::map<std::string_view, Standing>& standings) {
   if (next.ns == later.ns) {
     EXPECT_LT(std::pair(next.created, index), std::pair(later.created, later_index)) << "age counts in a namespace";
-    return;
-  }
-  EXPECT_LE(turns[next.ns], turns[later.ns]) << later.ns << " had no turn yet";
-  if (turns[next.ns] == turns[later.ns]) {
-    EXPECT_LE(next.last_served, later.last_served);
+  } else {
+    EXPECT_LE(standings[next.ns], standings[later.ns]) << next.ns << " is before " << later.ns;
   }
 }
 
-TEST(OrderTurns, give_no_namespace_a_second_place_on_a_level_before_each_other_had_its_turn) {
+TEST(OrderTurns, give_each_place_on_a_level_to_the_namespace_with_the_fewest_units) {
   std::mt19937_64 random(21);
-  int second_places = 0;
-  for (int round = 0; round < 5000 && !HasFailure(); ++round) {
+  for (int round = 0; round < 2000 && !HasFailure(); ++round) {
     SCOPED_TRACE("round " + std::to_string(round));
     const std::int64_t now = between(random, 50, 200);
     Rules rules{.priority_aging = between(random, 0, 12), .takes_turns = true};
     if (round % 2 == 0) rules.max_priority = static_cast<std::int32_t>(between(random, -2, 2));
-    const auto claims = claims_of_namespaces(random, now);
+    auto claims = claims_of_namespaces(random, now);
+    std::map<std::string_view, Standing> standings;
+    for (Claim& claim : claims) {
+      claim.holds = between(random, 0, 3) == 0;
+      standings[claim.ns].first += claim.holds ? claim.units : 0;
+      standings[claim.ns].second = claim.last_served;
+    }
     const Line line(rules, claims, now);
-    ASSERT_EQ(line.size(), claims.size());
-    std::vector<bool> served(claims.size());
-    std::map<std::string_view, int> turns;  // on the present level
-    std::optional<std::int64_t> level;
+    ASSERT_EQ(std::ssize(line), std::ranges::count(claims, false, &Claim::holds));
+    std::int64_t token = 4;
     for (std::size_t place = 0; place < line.size(); ++place) {
-      const std::size_t index = line[place];
-      const Claim& next = claims[index];
-      const std::int64_t now_on = level_of(rules, next, now);
-      if (level && now_on != *level) {
-        ASSERT_LT(now_on, *level);
-        turns.clear();
+      const Claim& next = claims[line[place]];
+      for (std::size_t behind = place + 1; behind < line.size(); ++behind) {
+        const Claim& later = claims[line[behind]];
+        ASSERT_GE(level_of(rules, next, now), level_of(rules, later, now));
+        if (level_of(rules, next, now) == level_of(rules, later, now))
+          expect_right_place(next, line[place], later, line[behind], standings);
       }
-      level = now_on;
-      ASSERT_FALSE(served[index]);
-      served[index] = true;
-      for (std::size_t i = 0; i < claims.size(); ++i) {
-        if (!served[i] && level_of(rules, claims[i], now) == level) {
-          expect_right_place(next, index, claims[i], i, turns);
-        }
-      }
-      if (turns.size() > 1 && turns[next.ns] > 0) ++second_places;
-      ++turns[next.ns];
+      standings[next.ns] = {standings[next.ns].first + next.units, ++token};
     }
   }
-  EXPECT_GT(second_places, 1000) << "else it proves nothing";
 }
 
 TEST(OrderTurns, change_when_a_claim_that_fits_will_be_the_first) {
@@ -172,15 +165,20 @@ TEST(OrderTurns, change_when_a_claim_that_fits_will_be_the_first) {
     const std::int64_t free = between(random, 1, 3);
     Rules rules{.priority_aging = between(random, 1, 14), .takes_turns = true};
     if (round % 3 == 0) rules.max_priority = static_cast<std::int32_t>(between(random, -2, 2));
-    const auto claims = claims_of_namespaces(random, now);
+    auto claims = claims_of_namespaces(random, now);
+    claims.front().stays_first = round % 5 == 0;
+    std::vector<std::size_t> in_line(claims.size());
+    for (std::size_t i = 0; i < in_line.size(); ++i) in_line[i] = i;
+    for (Claim& holder : claims_of_namespaces(random, now)) {
+      holder.holds = true;
+      if (between(random, 0, 3) == 0) claims.push_back(holder);
+    }
     const auto first_fits = [&](std::int64_t at) { return units_of(claims[Line(rules, claims, at)[0]]) <= free; };
     if (first_fits(now)) continue;  // it would have been granted
     std::optional<std::int64_t> expected;
     for (std::int64_t at = now + 1; !expected && at <= now + 2 * rules.priority_aging; ++at) {
       if (first_fits(at)) expected = at;
     }
-    std::vector<std::size_t> in_line(claims.size());
-    for (std::size_t i = 0; i < in_line.size(); ++i) in_line[i] = i;
     ASSERT_EQ(next_to_fit(rules, claims, in_line, free, now), expected) << "round " << round;
     ++(expected ? found : never);
   }

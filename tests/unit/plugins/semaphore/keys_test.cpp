@@ -315,32 +315,6 @@ TEST_F(SemaphoreKeys, the_state_of_turns_is_bounded) {
   EXPECT_LT(world_.step().state.value().size(), 8100U);
 }
 
-TEST_F(SemaphoreKeys, with_turns_no_key_is_served_twice_while_another_waits_with_room) {
-  world_.spec = R"({"permits":3,"perKey":{"order":"Turns","permits":3,"overrides":[{"key":"0","permits":1}]}})";
-  Dice dice(5);
-  std::map<std::string, std::set<std::string>> passed_by;  // by key, since its last grant
-  std::size_t grants = 0;
-  for (int round = 0; round < 400; ++round) {
-    for (int i = 0; i < 3 && world_.waiting().size() < 20; ++i)
-      ask(std::to_string(round * 3 + i), std::to_string(std::max<std::int64_t>(dice.from(-3, 4), dice.from(0, 1))));
-    for (std::int64_t i = dice.from(0, 3); i > 0; --i) dice.release_one(world_, world_.holders());
-    const auto key_of = [this](const std::string& name) { return world_.claim(name).fields["spec.key"].first; };
-    Names waiting = world_.waiting();
-    for (const auto& name : world_.step().granted()) {
-      ASSERT_EQ(*std::ranges::find(waiting, key_of(name), key_of), name) << "age counts within a key";
-      std::erase(waiting, name);
-      std::set<std::string> others;
-      for (const auto& other : waiting) others.insert(key_of(other));
-      for (const auto& other : others)
-        ASSERT_TRUE(other == "0" || passed_by[other].insert(key_of(name)).second || other == key_of(name)) << round;
-      passed_by.erase(key_of(name));
-      ++grants;
-    }
-    ASSERT_LE(std::ranges::count(world_.holders(), "0", key_of), 1);
-  }
-  EXPECT_GT(grants, 300U);
-}
-
 class SemaphoreKeyPolicies : public SemaphoreKeys, public ::testing::WithParamInterface<const char*> {};
 INSTANTIATE_TEST_SUITE_P(, SemaphoreKeyPolicies, ::testing::Values("Queue", "KeepNewest", "Replace"),
                          [](const auto& test) { return std::string(test.param); });
