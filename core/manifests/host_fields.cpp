@@ -237,8 +237,10 @@ json primitive_spec_properties(const KindDeclaration& kind) {
           "request only this ttl or a shorter one. Default: claims last 10m, and can request a longer ttl.");
   if (kind.offers_fairness()) {
     auto fairness = text(
-        "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the "
-        "same priority. Default: the oldest claim is served first, whatever its namespace.",
+        "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the "
+        "namespace that holds the least is next, and of such namespaces the namespace that was served least recently. "
+        "A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is "
+        "served first, whatever its namespace.",
         /*max_length=*/16);
     fairness["enum"] = json::array({"Namespace"});
     properties["fairness"] = std::move(fairness);

@@ -77,7 +77,9 @@ std::optional<LocalDecision> decide_locally(std::span<const core::Claim* const> 
   const core::Ledger& ledger = primitive.ledger ? *primitive.ledger : no_grants;
   const auto& by_age = view.of(primitive.name);  // by priority, and then by age
   // The claims must be in the order in which the operator would pass them to the plugin.
-  const auto ordered = primitive.takes_turns && kind.offers_fairness() ? core::in_turn(by_age, ledger.served) : by_age;
+  const auto time = core::plan_time(primitive, now);
+  const bool is_fair = primitive.takes_turns && kind.offers_fairness();
+  const auto ordered = is_fair ? core::in_turn(by_age, kind, ledger, time) : by_age;
   constexpr auto unlimited = std::numeric_limits<std::uint32_t>::max();
   auto decision = core::decide({.kind = kind,
                                 .primitive = primitive,
@@ -85,7 +87,7 @@ std::optional<LocalDecision> decide_locally(std::span<const core::Claim* const> 
                                 .ledger = ledger,
                                 .max_grants = unlimited,
                                 .max_claims = unlimited,
-                                .now = core::plan_time(primitive, now),
+                                .now = time,
                                 .observed = {},
                                 .may_be_served = [](const core::KnownClaim&) { return true; },
                                 .deadline = [](const core::KnownClaim&) { return std::int64_t{0}; }});

@@ -82,7 +82,8 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
       policy_input.withholds_grants ? 0 : core::free_slots_in(policy_input.ledger, use_.settings.batch);
   const bool is_fair = entry.primitive->takes_turns && use_.kind.offers_fairness();  // namespaces take turns
   const auto& by_age = use_.claims.of(entry.name);
-  const auto by_fairness = is_fair ? core::in_turn(by_age, policy_input.ledger.served) : core::ClaimView::Ordered{};
+  const auto by_fairness =
+      is_fair ? core::in_turn(by_age, use_.kind, policy_input.ledger, time) : core::ClaimView::Ordered{};
   const auto may_be_served = [&](const core::KnownClaim& known) {
     return !known.is_ending() && policy_input.is_eligible(known) && !use_.fields.hides(known.claim);
   };

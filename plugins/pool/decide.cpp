@@ -17,6 +17,9 @@
 // 1. With `order: Rotate`, rotated() moves the item that was granted last to the end of the list.
 // 2. stock_of() finds the free items.
 // 3. serve() grants the waiting claims in queue order.
+//
+// With `fairness: Namespace`, each release changes the host's order. The items that were left free for a large claim
+// would then go to another namespace. So the state names that claim, and it stays the first of its priority.
 namespace konductor::pool {
 namespace {
 
@@ -32,6 +35,7 @@ bool is_item(const std::string& item) {
 struct Spec {
   std::vector<std::string> items;
   bool rotates = false;
+  bool takes_turns = false;  // spec.fairness is Namespace
 };
 
 std::optional<Spec> parse_spec(std::string_view json) {
@@ -43,13 +47,12 @@ std::optional<Spec> parse_spec(std::string_view json) {
   if (distinct.size() != items->size()) return std::nullopt;
   const auto order = spec->string("order");
   if (!spec->raw("order").empty() && order != "First" && order != "Rotate") return std::nullopt;
-  return Spec{std::move(*items), order == "Rotate"};
+  return Spec{std::move(*items), order == "Rotate", spec->string("fairness") == "Namespace"};
 }
 
 /// Returns the items in the order for `order: Rotate`: the item that was granted last comes last. If that item was
 /// removed, its successor comes first. If both are gone, the rotation restarts, which is harmless.
-std::vector<std::string> rotated(std::vector<std::string> items, std::string_view state) {
-  const auto stored = plugin::JsonObject::parse(state).value_or(plugin::JsonObject());
+std::vector<std::string> rotated(std::vector<std::string> items, const plugin::JsonObject& stored) {
   // No item is empty, so an absent field matches none.
   const auto find_stored = [&](const char* field) {
     return std::ranges::find(items, stored.string(field).value_or(""));
@@ -60,11 +63,18 @@ std::vector<std::string> rotated(std::vector<std::string> items, std::string_vie
   return items;
 }
 
-/// Returns the state that rotated() reads: the item that was granted last, and the item that follows it.
-std::string state_after(const std::vector<std::string>& items, std::string_view last) {
+/// Writes the state that rotated() reads: the item that was granted last, and the item that follows it. `last` is
+/// absent if this decision has granted nothing.
+void write_rotation(const std::vector<std::string>& items, std::optional<std::string_view> last,
+                    const plugin::JsonObject& stored, plugin::JsonWriter& state) {
+  if (!last) {
+    for (const char* field : {"last", "next"})
+      if (const auto item = stored.string(field)) state.string(field, *item);
+    return;
+  }
   // This decision has granted `last`, so `items` contains it.
-  const auto next = std::ranges::find(items, last) + 1;
-  return plugin::JsonWriter().string("last", last).string("next", next == items.end() ? items.front() : *next).text();
+  const auto next = std::ranges::find(items, *last) + 1;
+  state.string("last", *last).string("next", next == items.end() ? items.front() : *next);
 }
 
 struct Stock {
@@ -135,27 +145,48 @@ void let_wait(const Claim& claim, std::int64_t count, const Stock& stock, const 
   }
 }
 
-/// Returns how many claims still wait.
-std::int64_t serve(const Input& input, Stock& stock, const Sink& sink) {
-  std::int64_t waiting = std::ranges::count_if(input, &Claim::waits);
-  std::size_t grants = 0;
-  bool is_blocked = false;  // no claim overtakes a waiting claim, or large claims would starve
+/// Returns the waiting claims in the host's order, except that the claim `first_uid` is the first of its priority.
+std::vector<Claim> queue_of(const Input& input, std::optional<std::string_view> first_uid) {
+  std::vector<Claim> queue;
   for (const Claim claim : input) {
     if (!claim.waits()) continue;
+    auto position = queue.end();
+    if (claim.uid() == first_uid)
+      while (position != queue.begin() && (position - 1)->priority() == claim.priority()) --position;
+    queue.insert(position, claim);
+  }
+  return queue;
+}
+
+struct Served {
+  std::int64_t waiting = 0;                   // how many claims still wait
+  std::optional<std::string_view> first_uid;  // of the claim for which items were left free
+};
+
+/// The claim `first_uid` also stays first if a higher priority takes the items that were left free for it.
+Served serve(const Input& input, std::optional<std::string_view> first_uid, Stock& stock, const Sink& sink) {
+  const std::vector<Claim> queue = queue_of(input, first_uid);
+  Served served{std::ssize(queue), std::nullopt};
+  std::size_t grants = 0;
+  bool is_blocked = false;  // no claim overtakes a waiting claim, or large claims would starve
+  for (const Claim& claim : queue) {
     const std::int64_t count = std::max<std::int64_t>(claim.units(), 1);
     // A claim that can never be granted with this spec waits without blocking the claims behind it.
     const bool is_possible = count <= std::min(stock.size, max_count);
     if (is_blocked || !is_possible || count > stock.available()) {
       let_wait(claim, count, stock, sink);
-      if (is_possible && !claim.no_wait()) is_blocked = true;
+      if (!is_possible || claim.no_wait()) continue;
+      const bool has_free_items = !is_blocked && stock.available() > 0;
+      if (has_free_items || (!served.first_uid && claim.uid() == first_uid)) served.first_uid = claim.uid();
+      is_blocked = true;
       continue;
     }
-    if (grants == input.max_grants()) break;
+    if (grants == input.max_grants()) return {served.waiting, first_uid};
     sink.grant(claim.index(), take(stock, count));
     ++grants;
-    --waiting;
+    --served.waiting;
   }
-  return waiting;
+  return served;
 }
 
 const char* phase_of(const Stock& stock) {
@@ -188,11 +219,19 @@ void publish_status(const Stock& stock, std::int64_t waiting, const Sink& sink) 
 plugin::Answer decide(const Input& input, const Sink& sink) {
   auto spec = parse_spec(input.spec());
   if (!spec) return plugin::Answer::not_understood;
-  if (spec->rotates) spec->items = rotated(std::move(spec->items), input.state());
+  const auto stored = plugin::JsonObject::parse(input.state()).value_or(plugin::JsonObject());
+  if (spec->rotates) spec->items = rotated(std::move(spec->items), stored);
+  const auto first_uid = spec->takes_turns ? stored.string("firstClaim") : std::nullopt;
   Stock stock = stock_of(spec->items, input);
-  const std::int64_t waiting = serve(input, stock, sink);
-  if (spec->rotates && stock.last_given) sink.state(state_after(spec->items, *stock.last_given));
-  publish_status(stock, waiting, sink);
+  const Served served = serve(input, first_uid, stock, sink);
+  const auto next_first_uid = spec->takes_turns ? served.first_uid : std::nullopt;
+  if ((spec->rotates && stock.last_given) || next_first_uid != first_uid) {
+    plugin::JsonWriter state;
+    if (spec->rotates) write_rotation(spec->items, stock.last_given, stored, state);
+    if (next_first_uid) state.string("firstClaim", *next_first_uid);
+    sink.state(state.text());
+  }
+  publish_status(stock, served.waiting, sink);
   return plugin::Answer::decided;
 }
 

@@ -95,4 +95,4 @@ constexpr konductor_kind pool =
 }  // namespace
 }  // namespace konductor::pool
 
-KONDUCTOR_PLUGIN("pool", "0.5.3", 4, &konductor::pool::pool);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("pool", "0.6.0", 4, &konductor::pool::pool);  // 4: the oldest ABI minor it runs on

@@ -196,6 +196,11 @@ TEST(ClaimOrder, lets_namespaces_take_turns_as_the_operator_does) {
   auto claims = sorted_claims({ticket("a", 0), ticket("b", 0), away}, kind, {"team", "q"});
   sort_by_plugin_order(claims, kind, fair, now);
   EXPECT_THAT(names(claims), ElementsAre("a", "z", "b"));
+  auto held = ticket("held", 9);
+  held["status"] = {{"phase", "Granted"}, {"token", 4}, {"units", 1}};
+  claims = sorted_claims({held, ticket("a", 0), ticket("b", 0), away}, kind, {"team", "q"});
+  sort_by_plugin_order(claims, kind, fair, now);
+  EXPECT_THAT(names(claims), ElementsAre("z", "a", "b")) << "its namespace holds less";
 }
 
 TEST(ClaimOrder, names_the_place_in_line) {

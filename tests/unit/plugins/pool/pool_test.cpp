@@ -24,6 +24,22 @@ class Pool : public ::testing::Test {
   World world_{built_kind("pool"), items_spec({"a", "b", "c"})};
 };
 
+// A World keeps the order of age, so an older claim stands for a namespace that the host has moved ahead.
+TEST_F(Pool, with_fairness_keeps_a_claim_first_once_items_are_left_free_for_it) {
+  world_.spec = R"({"items":["a","b","c"],"order":"Rotate","fairness":"Namespace"})";
+  world_.ask("holder").units = 2;
+  world_.ask("large").units = 2;
+  ASSERT_EQ(world_.step().granted(), Names{"holder"});
+  world_.ask("small").created = 1;
+  EXPECT_EQ(world_.step().granted(), Names{});
+  EXPECT_FALSE(world_.decide().state) << "deciding again stores nothing";
+  world_.ask("urgent").priority = 1;
+  EXPECT_EQ(world_.step().granted(), Names{"urgent"});
+  world_.release("holder");
+  EXPECT_EQ(world_.step().granted(), Names{"large"});
+  EXPECT_EQ(world_.state, R"({"last":"b","next":"c"})");
+}
+
 TEST_F(Pool, gives_the_first_free_items) {
   world_.ask("one");
   world_.ask("two").units = 2;
