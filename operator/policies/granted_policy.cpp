@@ -22,7 +22,9 @@ namespace {
 constexpr auto max_wait_for_watch = std::chrono::milliseconds{100};  // then the claims are listed instead
 
 /// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
+/// Call this only after a decision, which makes the reason `cannot_decide` untrue.
 bool is_explained_by(const core::Claim& claim, const core::Primitive& primitive) {
+  if (claim.status.reason == core::cannot_decide) return false;
   return claim.status.acknowledged && claim.status.bound_uid == primitive.uid;
 }
 
@@ -79,16 +81,20 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   const auto step = next_step(obstacles_of(entry, ledger, is_covered, now));
   switch (step) {
     case Step::cool_down:
-    case Step::wait_for_slot:
+    case Step::wait_for_slot: return use_.decider.handle_obstacle(entry, &ledger, step, now);
     case Step::report_quarantine:
-    case Step::report_unreadable_ledger: return use_.decider.handle_obstacle(entry, &ledger, step, now);
+    case Step::report_unreadable_ledger:
+      use_.decider.handle_obstacle(entry, &ledger, step, now);
+      return explain_failure(entry, ledger, now);
     case Step::report_no_tokens:
-      return use_.status.report_not_ready(
+      use_.decider.report_failure(
           entry, &ledger, {core::tokens_exhausted, core::find_token_shortage(ledger, *entry.primitive).value_or("")},
           now);
+      return explain_failure(entry, ledger, now);
     case Step::report_dropped_ledger:
       entry.requeue_at(use_.status.store_again(entry));
-      return use_.status.report_not_ready(entry, &ledger, {core::ledger_dropped, core::ledger_not_stored()}, now);
+      use_.decider.report_failure(entry, &ledger, {core::ledger_dropped, core::ledger_not_stored()}, now);
+      return explain_failure(entry, ledger, now);
     case Step::store_ledger: return use_.status.store_ledger(entry, ledger, now);
     case Step::refresh_view: return refresh_view(entry, now);
     case Step::bind_claims:
@@ -112,7 +118,8 @@ bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Clai
 
 void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   const auto decision = call_plugin(entry, ledger, now);
-  if (!use_.decider.accept(entry, &ledger, decision, now) || !use_.decider.follow_plan(entry, *decision, now)) return;
+  if (!use_.decider.accept(entry, &ledger, decision, now)) return explain_failure(entry, ledger, now);
+  if (!use_.decider.follow_plan(entry, *decision, now)) return;
   const auto& primitive = *entry.primitive;
   auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
   if (primitive.takes_turns && use_.kind.offers_fairness()) core::note_turns(next, ledger.last_token);

@@ -70,6 +70,7 @@ class GrantedPolicy final : public ServingPolicy {
   void request_revocation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
   void handle_missing_primitive(Entry& entry, kube::Now now);
   bool handle_unknown_fields(Entry& entry, const core::Ledger& ledger, kube::Now now);
+  void explain_failure(Entry& entry, const core::Ledger& ledger, kube::Now now);
 
   static constexpr auto explained_after = std::chrono::milliseconds{250};
 

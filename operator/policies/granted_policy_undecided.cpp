@@ -1,12 +1,14 @@
 #include "core/model/claim_writes.hpp"
+#include "operator/claims/reasons.hpp"
 #include "operator/policies/granted_policy.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <functional>
 
-// These two members of GrantedPolicy handle claims that the plugin never sees: their primitive is missing, or a field
-// in use is unknown to the plugin.
+// These members of GrantedPolicy handle claims on which the plugin does not decide: their primitive is missing, a field
+// in use is unknown to the plugin, or the decision fails.
 namespace konductor::engine {
 
 /// The cache may lag, so a claim is told that its primitive does not exist only after a GET that was sent after the
@@ -72,6 +74,34 @@ bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledg
     if (role_of(known->claim) == Role::waits)
       explain_or_deny(*known, known->claim.crosses_namespaces() ? anonymous_message : *findings.stop);
   return false;
+}
+
+/// Writes Decider::failure() on the waiting claims, so that their work gives up its other locks. That write also ends a
+/// reservation. A claim with `wait: false` is left to its client, which soon gives up and reads the primitive's status.
+void GrantedPolicy::explain_failure(Entry& entry, const core::Ledger& ledger, kube::Now now) {
+  constexpr auto transient_for = std::chrono::seconds{5};  // a restart of the plugin must not cost anybody a lock
+  const auto& failure = use_.decider.failure(entry);
+  if (!failure) return;
+  const auto& [reason, details] = failure->cause;
+  const bool is_transient = reason == plugin_unavailable || reason == namespace_throttled;
+  if (const auto at = failure->since + transient_for; is_transient && now.mono < at) return entry.requeue_at(at);
+  const auto& primitive = *entry.primitive;
+  const auto& waiting = use_.claims.index(entry.name).waiting();
+  entry.cool_down(waiting.size(), now.mono);
+  const core::PhaseChange detailed{core::Phase::pending, core::cannot_decide,
+                                   fmt::format("it is not ready: {}: {}", reason, details)};
+  // The details can quote the spec, which other namespaces may not read.
+  const core::PhaseChange anonymous{core::Phase::pending, core::cannot_decide,
+                                    "it is not ready, and grants nothing; ask its owner"};
+  for (auto* known : waiting) {
+    const core::Claim& claim = known->claim;
+    if (!claim.spec.wait || known->is_ending() || !use_.terms.admits(claim, &primitive)) continue;
+    if (claim.status.reason == core::unknown_field) continue;  // handle_unknown_fields() would write it again
+    if (std::ranges::contains(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid)) continue;
+    // Only the Binder may bind a claim that could be meant for an earlier primitive of this name.
+    const std::string uid = may_serve(primitive, claim) ? primitive.uid : std::string{};
+    explain_wait(entry, *known, claim.crosses_namespaces() ? anonymous : detailed, uid, now);
+  }
 }
 
 }  // namespace konductor::engine

@@ -61,9 +61,15 @@ void Decider::handle_obstacle(Entry& entry, const core::Ledger* ledger, Step ste
   if (step == Step::cool_down) return entry.requeue_at(cooldown_end(entry));
   if (step == Step::wait_for_slot) return entry.wait_for_slot(Priority::grant, use_.outbox.more_slots_at());
   if (const auto& quarantine = states_[entry].quarantine; quarantine && step == Step::report_quarantine)
-    return use_.status.report_not_ready(entry, ledger, {core::plugin_quarantined, quarantine->message}, now);
+    return report_failure(entry, ledger, {core::plugin_quarantined, quarantine->message}, now);
   // Of the steps for obstacles_of(), only Step::report_unreadable_ledger is left.
-  use_.status.report_not_ready(entry, ledger, {core::ledger_unreadable, *entry.primitive->ledger_error}, now);
+  report_failure(entry, ledger, {core::ledger_unreadable, *entry.primitive->ledger_error}, now);
+}
+
+void Decider::report_failure(Entry& entry, const core::Ledger* ledger, NotReadyCause cause, kube::Now now) {
+  use_.status.report_not_ready(entry, ledger, cause, now);
+  auto& failure = states_[entry].failure;
+  failure = Failure{std::move(cause), failure ? failure->since : now.mono};
 }
 
 UnknownFields::Findings Decider::check_fields(Entry& entry, const core::Ledger* ledger,
@@ -122,6 +128,7 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
   entry.cool_down(decision ? decision->looked_at : use_.claims.of(entry.name).size(), now.mono);
   if (decision) {
     unavailable_.reset();
+    states_[entry].failure.reset();
     return true;
   }
   const auto& error = decision.error();
@@ -130,12 +137,12 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
     if (unavailable_ != error.detail) use_.journal.log(Journal::Level::warning, error.detail);
     unavailable_ = error.detail;
     entry.requeue_at(now.mono + requeue_if_unavailable);
-    use_.status.report_not_ready(entry, ledger, {plugin_unavailable, error.detail + "; the operator tries again"}, now);
+    report_failure(entry, ledger, {plugin_unavailable, error.detail + "; the operator tries again"}, now);
     return false;
   }
   // The plugin works, but does not understand the spec or the state. A retry would not help.
   if (error.code == Errc::invalid) {
-    use_.status.report_not_ready(entry, ledger, {core::invalid_spec, error.detail}, now);
+    report_failure(entry, ledger, {core::invalid_spec, error.detail}, now);
     return false;
   }
   // The plugin was not called, because several decisions in this namespace have hung or crashed.
@@ -143,7 +150,7 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
     entry.requeue_at(now.mono + requeue_if_throttled);
     const auto why = fmt::format("{}, so it pauses for up to a minute; correct or delete the objects that show {}",
                                  error.detail, core::plugin_quarantined);
-    use_.status.report_not_ready(entry, ledger, {namespace_throttled, why}, now);
+    report_failure(entry, ledger, {namespace_throttled, why}, now);
     return false;
   }
   // Any other error is a crash, a hang, or a breach of the plugin's contract.
@@ -151,7 +158,7 @@ bool Decider::accept(Entry& entry, const core::Ledger* ledger, const Result<core
   states_[entry].quarantine = {entry.primitive->uid, entry.primitive->generation, why};
   stop_observing(entry);  // the objects may be the cause, and the next spec may not need them
   use_.journal.log(Journal::Level::error, "quarantined: " + why);
-  use_.status.report_not_ready(entry, ledger, {core::plugin_quarantined, why}, now);
+  report_failure(entry, ledger, {core::plugin_quarantined, why}, now);
   return false;
 }
 

@@ -38,6 +38,11 @@ class Decider {
     std::size_t holding = 0;
     std::size_t waiting = 0;
   };
+  /// Why no decision can be made on a primitive.
+  struct Failure {
+    NotReadyCause cause;
+    kube::MonoTime since;  // of the first failure after the last decision, whatever its cause was
+  };
 
   struct Uses {  // collaborators, which must outlive this object
     const core::KindDeclaration& kind;
@@ -79,6 +84,10 @@ class Decider {
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
+  /// Reports in the primitive's status why no decision can be made, and keeps that as failure().
+  void report_failure(Entry& entry, const core::Ledger* ledger, NotReadyCause cause, kube::Now now);
+  /// Returns what was last given to report_failure(), unless a decision has succeeded since.
+  [[nodiscard]] const std::optional<Failure>& failure(const Entry& entry) const { return states_[entry].failure; }
   /// Returns whether the plugin has crashed, hung or broken its contract on this generation of the primitive. Such a
   /// quarantine stops the decisions until the primitive's spec changes.
   [[nodiscard]] bool is_quarantined(const Entry& entry) const;
@@ -96,6 +105,7 @@ class Decider {
   struct State {
     core::PendingDependencies dependencies;
     Counts counts;
+    std::optional<Failure> failure;
     std::optional<Quarantine> quarantine;
     std::optional<TimeSlice> time_slice;
     bool is_limited = false;  // a limit on observed objects was reached and logged

@@ -191,6 +191,7 @@ AcquireState ClaimMachine::Impl::state() const {
   state.uid = view()->claim.metadata.uid;
   const auto& status = view()->claim.status;
   state.is_queued = view()->has_status && status.phase == core::Phase::pending && !status.is_reserved;
+  if (view()->is_undecidable()) state.undecidable = view()->why();
   if (status.is_reserved)
     state.reservation =
         grant_wait_.is_confirmed() ? core::ReservationState::confirmed : core::ReservationState::reserved;

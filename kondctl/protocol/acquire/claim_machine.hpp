@@ -68,8 +68,9 @@ struct AcquireState {
   bool is_queued = false;     // the operator has seen the claim, and it waits
   bool is_withdrawn = false;  // the machine has given up, and deletes the claim
   core::ReservationState reservation = core::ReservationState::waiting;
-  core::WorkAge work;    // when the work was created; known once the claim exists
-  std::string uid = {};  // known once the claim exists
+  core::WorkAge work;                           // when the work was created; known once the claim exists
+  std::string uid = {};                         // known once the claim exists
+  std::optional<std::string> undecidable = {};  // why the operator cannot decide on the queued claim
 };
 
 struct ClaimStep : MachineStep {

@@ -92,7 +92,7 @@ std::string explain_current_wait(const ClaimContext& context, const ClaimSnapsho
   const Occupancy& found = context.occupancy;
   const bool knows_holders = !found.holders.empty() && context.is_occupancy_fresh();
   const bool is_queued = view.claim.status.phase == Phase::pending && !awaits_readiness(context, view);
-  if (!knows_holders || !is_queued) return explain_wait(context, view);
+  if (!knows_holders || !is_queued || view.is_undecidable()) return explain_wait(context, view);
   const std::string why = waits_for_holders(context, view) ? found.usage : explain_wait(context, view);
   return fmt::format("{}; held by {}", why, found.holders.text(context.now.server));
 }
@@ -113,7 +113,7 @@ std::string progress_message(const ClaimContext& context, const ClaimSnapshot& v
   if (view.claim.status.reason.ends_with(core::not_found_suffix)) return why + "; waiting for it to be created";
   if (view.claim.status.reason == core::not_available) return why + "; waiting for that to change";
   const std::string subject = subject_of(context.request);
-  if (position.empty()) return fmt::format("waiting for {}: {}", subject, why);
+  if (position.empty() || view.is_undecidable()) return fmt::format("waiting for {}: {}", subject, why);
   // A kind that `closes` grants only while its primitive is open. `position` then has the same reason as `why`, and
   // also says when the primitive opens.
   if (context.request.kind->closes) return fmt::format("waiting for {}: {}", subject, position);

@@ -192,6 +192,8 @@ GrantWait::Next GrantWait::observe(const ClaimSnapshot& view, std::optional<Mono
   if (request.intent == core::Intent::reserve && is_older_than_watch) return {};
   // For a closed primitive, `position_` says when it opens. That time may have changed together with the reason.
   if (request.kind->closes && claim.status.reason != claim_.view.claim.status.reason) position_.clear();
+  // The operator decides again, so what the primitive's status said earlier is out of date.
+  if (claim_.view.is_undecidable() && !view.is_undecidable()) context_.not_ready.clear();
   claim_.update(view);
   if (core::is_terminal(claim.status.phase)) {
     // Finished means that the operator has recorded the outcome of earlier work under this claim.

@@ -50,6 +50,12 @@ struct ClaimSnapshot {
   [[nodiscard]] bool may_be_undecided() const {
     return has_status && claim.status.phase == core::Phase::pending && claim.status.reason == core::queued;
   }
+  /// Returns whether the claim waits, and the operator has said that it cannot decide on it.
+  [[nodiscard]] bool is_undecidable() const {
+    const std::string& reason = claim.status.reason;
+    return claim.status.phase == core::Phase::pending &&
+           (reason == core::cannot_decide || reason == core::unknown_field);
+  }
   [[nodiscard]] kube::Duration grace() const { return kube::Duration{claim.status.grace.value_or(0)}; }
 };
 

@@ -90,6 +90,8 @@ const ClaimRequest* MultiClaimMachine::awaited() const {
     const bool is_requested = attempt.acquiring && !attempt.is_announced && !attempt.is_leaving;
     if (is_requested && reservation_of(attempt) != core::ReservationState::reserved) return &required.request;
   }
+  for (const auto& [required, attempt] : parts_)
+    if (attempt.is_announced && !attempt.is_leaving) return &required.request;
   return nullptr;
 }
 
@@ -217,6 +219,7 @@ void MultiClaimMachine::on_timeout() {
 ///    first part without a grant is advanced. The claim of a later part may be announced, but then blocks no claim.
 /// 2. No other claim is requested until each primitive that can close is open, and all other claims are given up while
 ///    one such primitive is closed. The waiting claims are withdrawn before the held claims are released.
+///    The same holds for a claim on which the operator cannot decide.
 /// 3. The work starts only when all parts have their grants. After a failure, the machine only gives claims up.
 ///
 /// All clients sort their claims by core::acquisition_rank(). By the first invariant, a client waits only for a
@@ -235,10 +238,64 @@ bool MultiClaimMachine::advance() {
     if (is_finished_) step_.released = release_errors_;
     return false;
   }
+  if (const auto has_acted = await_decision()) return *has_acted;
   if (const auto has_acted = await_opening()) return *has_acted;
+  if (std::ranges::any_of(parts_, &Attempt::is_ending, &Part::attempt)) return false;
   const auto first_missing = std::ranges::find_if_not(parts_, &Attempt::has_grant, &Part::attempt);
   const auto index = static_cast<std::size_t>(first_missing - parts_.begin());
   return index < reserved_from_ ? acquire_in_order(index) : acquire_reserved();
+}
+
+std::optional<MultiClaimMachine::Undecidable> MultiClaimMachine::find_undecidable() const {
+  if (parts_.size() == 1) return std::nullopt;  // there is no other claim to give up
+  for (std::size_t i = 0; i < parts_.size(); ++i) {
+    const Attempt& attempt = parts_[i].attempt;
+    if (!attempt.acquiring) continue;
+    if (auto why = attempt.acquiring->state().undecidable) return Undecidable{i, std::move(*why)};
+  }
+  return std::nullopt;
+}
+
+/// Keeps only the claim on which the operator cannot decide, because that claim will show the next decision. Returns
+/// whether it has taken a step, or nullopt if there is no such claim.
+std::optional<bool> MultiClaimMachine::await_decision() {
+  if (!undecidable_) undecidable_ = find_undecidable();
+  if (!undecidable_) return std::nullopt;
+  const std::size_t index = undecidable_->index;
+  const ClaimRequest& request = parts_[index].required.request;
+  const Attempt& attempt = parts_[index].attempt;
+  // The next decision would use up the units of such a claim, so a reservation replaces it.
+  const bool would_consume = request.kind->consumes() && request.intent != core::Intent::reserve;
+  if (would_consume && attempt.acquiring && !attempt.is_ending()) {
+    drop(index);
+    return true;
+  }
+  if (const auto other = next_to_give_up(/*kept=*/index)) {
+    step_.notes.push_back(
+        {fmt::format("the claim on {} is given up until the operator can decide on {}: {}",
+                     subject_of(parts_[*other].required.request), subject_of(request), undecidable_->why),
+         Topic::retry});
+    drop(*other);
+    return true;
+  }
+  for (std::size_t i = 0; i < parts_.size(); ++i)
+    if (i != index && !parts_[i].attempt.is_idle()) return false;
+  if (attempt.is_ending()) return false;
+  if (attempt.is_idle()) {
+    start_attempt(index, core::Intent::reserve);
+    return true;
+  }
+  if (attempt.acquiring) {
+    const AcquireState state = attempt.acquiring->state();
+    const bool has_answer = state.is_queued || state.reservation != core::ReservationState::waiting;
+    if (!has_answer || state.undecidable) return false;
+  }
+  // The operator decides again. The claim stays, and keeps its place, only if it is the first that the machine
+  // requests.
+  undecidable_.reset();
+  const std::size_t first_requested = closing_ > 0 ? reserved_from_ : 0;
+  if (index != first_requested) drop(index);
+  return true;
 }
 
 /// Reserves the primitives that can close, one by one, and gives up all other claims while one of them is closed.
@@ -251,21 +308,17 @@ std::optional<bool> MultiClaimMachine::await_opening() {
     if (!parts_[closed].attempt.queued_since) continue;
     const auto other = next_to_give_up(/*kept=*/closed);
     if (!other) return false;
-    ClaimRequest& request = parts_[*other].required.request;
+    const ClaimRequest& request = parts_[*other].required.request;
     if (!request.kind->closes)
       step_.notes.push_back({fmt::format("{} is closed, so the claim on {} is given up until it opens",
                                          subject_of(parts_[closed].required.request), subject_of(request)),
                              Topic::retry});
-    if (parts_[*other].attempt.is_announced) request.intent = core::Intent::acquire;  // so it can be announced again
     drop(*other);
     return true;
   }
   // No primitive is known to be closed. Wait until the claims that were given up are gone, and until each reservation
   // has its answer. Then request the next missing reservation.
-  const auto is_ending = [](const Attempt& attempt) {
-    return attempt.is_leaving || (attempt.acquiring && attempt.acquiring->state().is_withdrawn);
-  };
-  if (std::ranges::any_of(parts_, is_ending, &Part::attempt)) return false;
+  if (std::ranges::any_of(parts_, &Attempt::is_ending, &Part::attempt)) return false;
   for (std::size_t i = reserved_from_; i < end; ++i)
     if (reservation_of(parts_[i].attempt) == core::ReservationState::waiting) return false;  // it has no answer yet
   for (std::size_t i = reserved_from_; i < end; ++i) {
@@ -312,7 +365,6 @@ bool MultiClaimMachine::acquire_reserved() {
   std::optional<Duration> waited;  // how long the first waiting claim has been queued
   for (std::size_t i = reserved_from_; i < parts_.size(); ++i) {
     const Attempt& attempt = parts_[i].attempt;
-    if (attempt.is_leaving) return false;
     states.push_back(reservation_of(attempt));
     if (states.back() == core::ReservationState::waiting && !waited)
       waited = now_.mono - attempt.queued_since.value_or(now_.mono);
@@ -400,6 +452,7 @@ void MultiClaimMachine::confirm(std::size_t index) {
 void MultiClaimMachine::drop(std::size_t index) {
   Attempt& attempt = parts_[index].attempt;
   attempt.is_leaving = true;
+  if (attempt.is_announced) parts_[index].required.request.intent = core::Intent::acquire;  // to announce it again
   // A ClaimMachine withdraws its claim when it is told to terminate. No real signal is involved.
   if (!attempt.holding) return resume_part(index, Signalled{Signal::terminate});
   attempt.holding->give_back(now_.mono + release_timeout);

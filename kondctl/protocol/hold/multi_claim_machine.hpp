@@ -39,6 +39,7 @@ struct MultiClaimStep : MachineStep {
 ///    several, it first reserves each, and then confirms them together, which turns the reservations into grants.
 /// 3. A primitive that can close is reserved before all others, and its claim then shows whether it is open. While it
 ///    is closed, the machine gives up all other claims. Its grant is confirmed only when all else is ready.
+/// 4. While the operator cannot decide on one claim, the machine gives up all other claims, and later starts over.
 class MultiClaimMachine {
  public:
   /// The claims must be sorted by core::acquisition_rank().
@@ -66,11 +67,17 @@ class MultiClaimMachine {
 
     [[nodiscard]] bool is_idle() const { return !acquiring && !holding; }
     [[nodiscard]] bool has_grant() const { return holding && !is_leaving; }
+    [[nodiscard]] bool is_ending() const { return is_leaving || (acquiring && acquiring->state().is_withdrawn); }
   };
   /// A required claim, and the current attempt to get it.
   struct Part {
     RequiredClaim required;
     Attempt attempt = {};
+  };
+  /// A part on whose claim the operator could not decide.
+  struct Undecidable {
+    std::size_t index = 0;
+    std::string why;
   };
 
   void resume_part(std::size_t index, const MachineEvent& event);
@@ -86,8 +93,10 @@ class MultiClaimMachine {
   bool acquire_in_order(std::size_t index);
   bool acquire_reserved();
   bool abandon_all();
+  std::optional<bool> await_decision();
   std::optional<bool> await_opening();
 
+  [[nodiscard]] std::optional<Undecidable> find_undecidable() const;
   [[nodiscard]] std::optional<std::size_t> next_to_give_up(std::optional<std::size_t> kept) const;
   void start_attempt(std::size_t index, core::Intent intent);
   void confirm(std::size_t index);
@@ -101,6 +110,7 @@ class MultiClaimMachine {
   MonoTime started_;
   core::WorkAge work_;  // the age of the work, taken from the first claim
   int yields_ = 0;      // how often a reservation was given back because it blocked others for too long
+  std::optional<Undecidable> undecidable_;  // set until the machine starts over
   std::vector<GrantedClaim> granted_;
   std::optional<ExitCode> failure_;  // set once it is certain that the work will not start
   std::string release_errors_;

@@ -51,6 +51,7 @@ PresentQueue order_as_served(Claims& waiting, const Claims& holding, const core:
 
 std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const std::string& reason) {
   if (reason == core::unknown_field) return {hint("Compare the versions", "kondctl version")};
+  if (reason == core::cannot_decide) return {};
   const Node& waiter = graph.nodes[link.from];
   const Node& primitive = graph.nodes[link.to];
   if (reason == core::not_available) {
@@ -72,7 +73,9 @@ std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const C
   const std::string& reason = view.claim.status.reason;
   const bool is_refusal =
       reason == core::exceeds_limit || reason == core::not_available || reason == core::unknown_field;
-  if (view.has_status && !is_refusal) return std::nullopt;
+  // The primitive's own cause says more, but the user may lack the permission to read the primitive.
+  const bool shows_failure = reason == core::cannot_decide && !graph.nodes[link.to].cause;
+  if (view.has_status && !is_refusal && !shows_failure) return std::nullopt;
   const std::string waiter = graph.label(link.from);
   const std::string awaited = graph.subject(link.to);
   if (!view.has_status)

@@ -54,6 +54,21 @@ def test_command_gives_up_its_locks_at_the_closing_and_ignores_a_later_grant(wor
             assert command.text("started")
 
 
+def test_command_holds_nothing_while_the_spec_of_its_window_is_invalid(world: World, ns: str, operator: Operator) -> None:
+    window, lease = Window(world, ns).create(), Primitive(world, ns, LEASE).create()
+    lease.kondctl("acquire", "--holder=other")
+    with Command(world, ns, "q", "--wait", "--with=window/w", kind="lease", script=STARTED) as command:
+        wait_for("it waits for the Lease", lambda: len(lease.claims()) == 2)
+        world.api.patch(ns, "windows", "w", {"spec": {"timeZone": "Europe/Berln"}})
+        command.says(f"lease {ns}/q is given up until the operator can decide on window {ns}/w: it is not ready: InvalidSpec")
+        has_claim(window, "CannotDecide")
+        lease.kondctl("release", "--holder=other")
+        lease.kondctl("run", "--wait", "--timeout=20s", "--", "true")
+        assert not command.text("started")
+        world.api.patch(ns, "windows", "w", {"spec": {"timeZone": "Europe/Berlin"}})
+        command.end(0)
+
+
 def test_refusal_uses_nothing_up(world: World, ns: str, operator: Operator) -> None:
     window = Window(world, ns).create(is_open=False)
     rate = Primitive(world, ns, RATE_LIMIT).create(limit=1, per="744h", burst=1)

@@ -4,6 +4,7 @@ konductor_test(NAME unit_engine
     claims/claim_list_test.cpp
     claims/pod_tracker_test.cpp
     claims/statistics_test.cpp
+    engine/cannot_decide_test.cpp
     engine/claim_lifetime_test.cpp
     engine/counted_namespaces_test.cpp
     engine/deleted_namespaces_test.cpp

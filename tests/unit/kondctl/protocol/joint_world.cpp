@@ -66,6 +66,7 @@ bool JointWorld::resume(const MachineEvent& event, Now time, MachineStep& step) 
   if (next.lost_at) term.value().lost_at = *next.lost_at;
   losses.append_range(next.losses);
   for (const std::string& error : next.errors) errors += error + "\n";
+  for (const Note& note : next.notes) said += note.text + "\n";
   failure = next.finish;
   released = next.released;
   step = std::move(static_cast<MachineStep&>(next));
@@ -165,12 +166,13 @@ void JointWorld::decide(const std::string& widget) {
   if (state.claim["spec"].contains("outcome")) return write(widget, status_without_grant("Finished", "Reported"));
   if (is_granted(widget)) return;
   const std::string intent = intent_on(state.claim);
-  const bool is_busy = elapsed() < state.widget.free_after ||
-                       (elapsed() >= state.widget.busy_from && elapsed() < state.widget.busy_until);
+  const bool is_busy_again = elapsed() >= state.widget.busy_from && elapsed() < state.widget.busy_until;
+  const bool is_busy = elapsed() < state.widget.free_after || is_busy_again;
   if (is_busy && !waits) {
     write(widget, status_without_grant("Denied", core::not_now));
     return record("deny " + widget);
   }
+  if (is_busy_again) return write(widget, status_without_grant("Pending", state.widget.busy_reason));
   if (is_busy || intent == "Announce") return write(widget, status_without_grant("Pending", "InUse"));
   if (intent == "Reserve") return write(widget, status_without_grant("Pending", core::units_reserved));
   const json status = {{"phase", "Granted"},

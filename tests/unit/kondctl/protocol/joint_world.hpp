@@ -22,6 +22,7 @@ class JointWorld : public DialogueWorld {
     Duration ttl = seconds{30};
     Duration busy_from{0};  // from then until `busy_until` it grants nothing again
     Duration busy_until{0};
+    const char* busy_reason = "InUse";  // from `busy_from` until `busy_until`
   };
 
   explicit JointWorld(const std::vector<Widget>& widgets);
@@ -44,6 +45,7 @@ class JointWorld : public DialogueWorld {
   std::optional<std::string> released;
   std::vector<ClaimLoss> losses;
   std::string errors;
+  std::string said;                 // the notes
   std::function<void()> on_change;  // called after each addition to `history`
 
   /// Returns null if there is none.

@@ -258,6 +258,71 @@ TEST(MultiClaimMachine, holds_no_lock_after_closing_at_any_moment) {
   EXPECT_LT(interrupted, 59);
 }
 
+// ---- primitives that cannot decide
+
+/// The widget is busy for `free_after`, and the operator cannot decide on it from the third second until the hundredth.
+Widget undecidable(Kind kind, Duration free_after = seconds{4}, const char* reason = core::cannot_decide) {
+  return {.kind = kind,
+          .free_after = free_after,
+          .busy_from = seconds{3},
+          .busy_until = seconds{100},
+          .busy_reason = reason};
+}
+
+TEST(MultiClaimMachine, holds_nothing_else_while_a_primitive_cannot_decide_and_then_starts_over) {
+  const Widget busy{Kind::held, seconds{50}};
+  const std::vector<Row> rows = {
+      {"alone it simply waits", {undecidable(Kind::rate)}, "create a, grant a, start"},
+      {"the first lock keeps its place",
+       {undecidable(Kind::held), keyed},
+       "create a, announce b, delete b, grant a, create b, grant b, start, delete a, delete b"},
+      {"a later lock goes back before the first is requested",
+       {unlocked, undecidable(Kind::held)},
+       "create a, grant a, create b, delete a, grant b, delete b, create a, grant a, create b, grant b, start, "
+       "delete a, delete b"},
+      {"an unknown field",
+       {unlocked, undecidable(Kind::held, seconds{4}, core::unknown_field)},
+       "create a, grant a, create b, delete a, grant b, delete b, create a, grant a, create b, grant b, start, "
+       "delete a, delete b"},
+      {"an announced lock",
+       {busy, undecidable(Kind::keyed)},
+       "create a, announce b, delete a, delete b, create a, grant a, create b, grant b, start, delete a, delete b"},
+      {"a rate is only reserved meanwhile",
+       {unlocked, undecidable(Kind::rate)},
+       "create a, grant a, create b, delete b, delete a, reserve b, delete b, create a, grant a, create b, grant b, "
+       "start, delete a"},
+      {"the second of two rates",
+       {rate, undecidable(Kind::rate)},
+       "reserve a, reserve b, delete a, delete b, reserve a, reserve b, confirm a, confirm b, grant a, grant b, start"},
+      {"a primitive that closes",
+       {busy, undecidable(Kind::closes, seconds{0})},
+       "reserve b, create a, delete a, create a, grant a, confirm b, grant b, start, delete a"}};
+  for (const Row& row : rows) {
+    SCOPED_TRACE(row.name);
+    JointWorld world(row.widgets);
+    world.after(seconds{90}, [&] {
+      const bool has_two = row.widgets.size() == 2;
+      EXPECT_FALSE(has_two && !world.claim("a").is_null() && !world.claim("b").is_null());
+      EXPECT_EQ(world.said.contains("is given up until the operator can decide on widget team/"), has_two);
+    });
+    world.run();
+    EXPECT_EQ(world.history, row.history);
+    EXPECT_EQ(world.released, "");
+    EXPECT_EQ(world.errors, "");
+  }
+}
+
+TEST(MultiClaimMachine, blames_timeout_on_the_primitive_that_cannot_decide) {
+  for (const Kind kind : {Kind::held, Kind::rate, Kind::closes}) {
+    JointWorld world(Widgets{unlocked, undecidable(kind)});
+    world.timeout = seconds{10};
+    world.run();
+    EXPECT_EQ(world.failure, ExitCode::timed_out);
+    EXPECT_THAT(world.errors, HasSubstr("widget team/b: CannotDecide"));
+    EXPECT_TRUE(world.claim("a").is_null() && world.claim("b").is_null()) << world.history;
+  }
+}
+
 // ---- properties
 
 /// Half of the times fall among the first requests, where events race.
