@@ -191,6 +191,7 @@ AcquireState ClaimMachine::Impl::state() const {
   state.uid = view()->claim.metadata.uid;
   const auto& status = view()->claim.status;
   state.is_queued = view()->has_status && status.phase == core::Phase::pending && !status.is_reserved;
+  state.has_verdict = state.is_queued && !view()->may_be_undecided();
   if (view()->is_undecidable()) state.undecidable = view()->why();
   if (status.is_reserved)
     state.reservation =

@@ -66,6 +66,7 @@ struct ClaimOutcome {
 /// What a running ClaimMachine knows about its claim.
 struct AcquireState {
   bool is_queued = false;     // the operator has seen the claim, and it waits
+  bool has_verdict = false;   // it is queued, and not only because the operator has yet to decide
   bool is_withdrawn = false;  // the machine has given up, and deletes the claim
   core::ReservationState reservation = core::ReservationState::waiting;
   core::WorkAge work;                           // when the work was created; known once the claim exists

@@ -116,6 +116,7 @@ json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
     object["metadata"]["annotations"][acquired_annotation] = "true";
   if (!request.script.empty()) object["metadata"]["annotations"][script_annotation] = request.script;
   if (!request.note.empty()) object["metadata"]["annotations"][note_annotation] = request.note;
+  if (request.is_after_opening) object["metadata"]["annotations"][core::after_opening_annotation] = "true";
   // This annotation repeats spec.renewTime, which a new claim does not have yet.
   if (request.confirms_grant) object["metadata"]["annotations"][core::confirms_annotation] = core::confirms_value("");
   if (!request.process.empty()) object["metadata"]["labels"][process_label] = request.process;

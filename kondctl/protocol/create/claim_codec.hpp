@@ -74,6 +74,7 @@ struct ClaimRequest {
   bool is_default_lifetime = false;  // the user has not asked for `lifetime`, so an existing claim need not have it
   std::optional<std::int64_t> priority;
   bool wait = false;
+  bool is_after_opening = false;   // see core::after_opening_annotation
   bool tries_once = false;         // --wait --timeout 0: `wait` is false, and "not now" counts as a timeout
   bool confirms_grant = false;     // promise to confirm a late grant: see core::confirms_annotation
   bool starts_work = true;         // false: no work follows the grant, so even an old grant is good

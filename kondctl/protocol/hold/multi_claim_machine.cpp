@@ -5,6 +5,7 @@
 #include "kondctl/protocol/hold/stop_machine.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <iterator>
 #include <span>
@@ -24,6 +25,12 @@ namespace {
 // A request or watch id has the index of its part in the highest bits, and below them the number of the attempt.
 constexpr unsigned part_shift = 58;
 constexpr std::uint64_t ids_per_attempt = std::uint64_t{1} << 34U;
+
+constexpr auto announcement_time = std::chrono::seconds{1};  // for the other work that an opening has released
+
+bool can_announce(const RequiredClaim& required) {
+  return required.request.kind->orders_work && required.has_identity && required.request.wait;
+}
 
 std::optional<std::size_t> part_index_of(const MachineEvent& event) {
   if (const auto* match = std::get_if<ResponseReceived>(&event)) return match->id >> part_shift;
@@ -112,6 +119,7 @@ void MultiClaimMachine::resume_part(std::size_t index, const MachineEvent& event
   if (required.inspect) required.inspect(next);
   const AcquireState state = attempt.acquiring->state();
   if (work_.created == 0) work_ = state.work;
+  if (required.request.kind->closes && state.has_verdict) opening_ = Opening{};
   attempt.queued_since = state.is_queued ? earlier(attempt.queued_since, now_.mono) : std::nullopt;
   const auto outcome = std::move(next.finish);
   merge_step(index, std::move(next));
@@ -241,6 +249,7 @@ bool MultiClaimMachine::advance() {
   if (const auto has_acted = await_decision()) return *has_acted;
   if (const auto has_acted = await_opening()) return *has_acted;
   if (std::ranges::any_of(parts_, &Attempt::is_ending, &Part::attempt)) return false;
+  if (const auto has_acted = announce_after_opening()) return *has_acted;
   const auto first_missing = std::ranges::find_if_not(parts_, &Attempt::has_grant, &Part::attempt);
   const auto index = static_cast<std::size_t>(first_missing - parts_.begin());
   return index < reserved_from_ ? acquire_in_order(index) : acquire_reserved();
@@ -329,14 +338,42 @@ std::optional<bool> MultiClaimMachine::await_opening() {
   return std::nullopt;
 }
 
+/// An opening releases all waiting work at once, and the oldest work could take a key before the newest work has asked
+/// for it. So the machine announces its keys, and gives the other work time to do the same. Returns whether it has
+/// taken a step, or nullopt if the locks may be requested.
+std::optional<bool> MultiClaimMachine::announce_after_opening() {
+  if (!opening_) return std::nullopt;
+  bool has_announced = false;
+  bool do_all_exist = true;
+  for (std::size_t i = 0; i < reserved_from_; ++i) {
+    const auto& [required, attempt] = parts_[i];
+    if (can_announce(required) && attempt.is_idle()) {
+      start_attempt(i, core::Intent::announce);
+      return true;
+    }
+    if (!attempt.is_announced || !attempt.acquiring) continue;
+    has_announced = true;
+    if (attempt.acquiring->state().uid.empty()) do_all_exist = false;
+  }
+  if (!has_announced) return std::nullopt;
+  if (!do_all_exist) return false;
+  if (!opening_->announced_at) opening_->announced_at = now_.mono;
+  const MonoTime at = *opening_->announced_at + announcement_time;
+  if (now_.mono >= at) return std::nullopt;
+  step_.wake_at = at;
+  return false;
+}
+
 /// `index` is the first part without a grant. While it waits in the queue, later parts are announced: their claims
 /// request no grant yet, but already displace the claims of older work with the same identity.
 bool MultiClaimMachine::acquire_in_order(std::size_t index) {
   const Attempt& attempt = parts_[index].attempt;
   if (attempt.is_idle()) {
     start_attempt(index, core::Intent::acquire);
+    opening_.reset();
     return true;
   }
+  opening_.reset();
   if (attempt.acquiring && attempt.is_announced) {
     confirm(index);
     return true;
@@ -345,8 +382,7 @@ bool MultiClaimMachine::acquire_in_order(std::size_t index) {
   for (std::size_t later = index + 1; later < reserved_from_; ++later) {
     const RequiredClaim& required = parts_[later].required;
     const bool was_announced = required.request.intent == core::Intent::announce;
-    const bool can_announce = required.request.kind->orders_work && required.has_identity && required.request.wait;
-    if (!can_announce || was_announced) continue;
+    if (!can_announce(required) || was_announced) continue;
     // A free primitive grants within this window. So only a longer wait shows that the earlier primitive is busy.
     if (const MonoTime at = *attempt.queued_since + core::immediate_grant_window; now_.mono < at) {
       step_.wake_at = at;
@@ -436,6 +472,7 @@ void MultiClaimMachine::start_attempt(std::size_t index, core::Intent intent) {
   required.request.work = required.has_identity ? work_ : core::WorkAge{};
   ClaimRequest request = required.request;
   request.enclosing = enclosing_of(index);
+  request.is_after_opening = opening_ && index == 0 && index < reserved_from_;
   attempt.is_announced = intent == core::Intent::announce;
   attempt.acquiring.emplace(std::move(request), required.settings, begins);
   resume_part(index, Woken{});

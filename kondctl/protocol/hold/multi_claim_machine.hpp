@@ -39,6 +39,7 @@ struct MultiClaimStep : MachineStep {
 ///    several, it first reserves each, and then confirms them together, which turns the reservations into grants.
 /// 3. A primitive that can close is reserved before all others, and its claim then shows whether it is open. While it
 ///    is closed, the machine gives up all other claims. Its grant is confirmed only when all else is ready.
+///    After an opening, the machine announces its work before it requests a lock.
 /// 4. While the operator cannot decide on one claim, the machine gives up all other claims, and later starts over.
 class MultiClaimMachine {
  public:
@@ -74,6 +75,10 @@ class MultiClaimMachine {
     RequiredClaim required;
     Attempt attempt = {};
   };
+  /// The time from a wait for a closed primitive until the first lock is requested.
+  struct Opening {
+    std::optional<MonoTime> announced_at;  // since when all announcements exist
+  };
   /// A part on whose claim the operator could not decide.
   struct Undecidable {
     std::size_t index = 0;
@@ -95,6 +100,7 @@ class MultiClaimMachine {
   bool abandon_all();
   std::optional<bool> await_decision();
   std::optional<bool> await_opening();
+  std::optional<bool> announce_after_opening();
 
   [[nodiscard]] std::optional<Undecidable> find_undecidable() const;
   [[nodiscard]] std::optional<std::size_t> next_to_give_up(std::optional<std::size_t> kept) const;
@@ -110,6 +116,7 @@ class MultiClaimMachine {
   MonoTime started_;
   core::WorkAge work_;  // the age of the work, taken from the first claim
   int yields_ = 0;      // how often a reservation was given back because it blocked others for too long
+  std::optional<Opening> opening_;
   std::optional<Undecidable> undecidable_;  // set until the machine starts over
   std::vector<GrantedClaim> granted_;
   std::optional<ExitCode> failure_;  // set once it is certain that the work will not start

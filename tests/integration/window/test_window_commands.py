@@ -1,4 +1,5 @@
 """Commands and a Window: they start only while it is open, and hold nothing while it is closed."""
+import contextlib
 import json
 import signal
 import subprocess
@@ -8,7 +9,7 @@ from collections.abc import Iterable
 import pytest
 from harness.client import kondctl, until_said
 from harness.command import UNTIL_TOLD, Command
-from harness.kinds import LEASE, ONCE, RATE_LIMIT, phase, reason
+from harness.kinds import LEASE, ONCE, RATE_LIMIT, SEMAPHORE, phase, reason
 from harness.primitive import Primitive
 from harness.windows import Window, rfc3339
 from harness.world import BUILD, Client, Operator, World, wait_for
@@ -67,6 +68,21 @@ def test_command_holds_nothing_while_the_spec_of_its_window_is_invalid(world: Wo
         assert not command.text("started")
         world.api.patch(ns, "windows", "w", {"spec": {"timeZone": "Europe/Berlin"}})
         command.end(0)
+
+
+def test_only_the_newest_command_runs_after_a_freeze(world: World, ns: str, operator: Operator) -> None:
+    window = Window(world, ns).create(is_open=False)
+    deploy = Primitive(world, ns, SEMAPHORE).create(permits=10, perKey={"whenBusy": "KeepNewest"})
+    with contextlib.ExitStack() as stack:
+        commits: list[Command] = []
+        for _ in range(4):
+            commits.append(stack.enter_context(Command(world, ns, "q", "--wait", "--key=main", "--with=window/w", kind="semaphore", script=STARTED)))
+            commits[-1].says("it is closed")
+        assert deploy.claims() == []
+        window.kondctl("open")
+        for commit, code in zip(commits, (5, 5, 5, 0), strict=True):
+            commit.end(code)
+            assert bool(commit.text("started")) == (code == 0)
 
 
 def test_refusal_uses_nothing_up(world: World, ns: str, operator: Operator) -> None:

@@ -194,7 +194,7 @@ TEST(MultiClaimMachine, holds_and_requests_nothing_else_while_a_primitive_is_clo
        "grant c, start, delete a, delete b"},
       {"a key is announced again",
        {{Kind::held, seconds{110}}, keyed, closes_soon},
-       "reserve c, create a, announce b, delete a, delete b, create a, announce b, grant a, confirm b, grant b, "
+       "reserve c, create a, announce b, delete a, delete b, announce b, create a, grant a, confirm b, grant b, "
        "confirm c, grant c, start, delete a, delete b"},
       {"it closes during the wait for a rate",
        {{Kind::rate, seconds{50}}, closes_soon},
@@ -218,6 +218,63 @@ TEST(MultiClaimMachine, holds_and_requests_nothing_else_while_a_primitive_is_clo
     EXPECT_EQ(claims, row.widgets.back().free_after + row.widgets.back().busy_until > Duration{0} ? 1 : 3);
     EXPECT_EQ(world.released, "");
     EXPECT_EQ(world.errors, "");
+  }
+}
+
+TEST(MultiClaimMachine, announces_its_keys_and_pauses_only_after_an_opening) {
+  struct Case {
+    Row row;
+    const char* after_opening;  // the claims with the annotation
+    int start_s;
+  };
+  const Widget opens{Kind::closes, seconds{100}};
+  const Widget slow_answer{.kind = Kind::closes, .busy_until = seconds{2}, .busy_reason = core::queued};
+  const char* const in_order =
+      "reserve c, create a, grant a, create b, grant b, confirm c, grant c, start, delete a, delete b";
+  const std::vector<Case> cases = {
+      {{"it was always open", {unlocked, keyed, {Kind::closes}}, in_order}, "", 0},
+      {{"it was open, but the decision was late", {unlocked, keyed, slow_answer}, in_order}, "", 2},
+      {{"no key", {unlocked, unlocked, opens}, in_order}, "a", 100},
+      {{"the second lock has a key",
+        {unlocked, keyed, opens},
+        "reserve c, announce b, create a, grant a, confirm b, grant b, confirm c, grant c, start, delete a, delete b"},
+       "a",
+       101},
+      {{"both have a key",
+        {keyed, keyed, opens},
+        "reserve c, announce a, announce b, confirm a, grant a, confirm b, grant b, confirm c, grant c, start, "
+        "delete a, delete b"},
+       "a",
+       101}};
+  for (const auto& [row, after_opening, start_s] : cases) {
+    SCOPED_TRACE(row.name);
+    JointWorld world(row.widgets);
+    world.on_change = [&] {
+      if (!world.history.ends_with("start")) return;
+      EXPECT_EQ(world.elapsed() / seconds{1}, start_s);
+      std::string annotated;
+      for (const char* name : {"a", "b", "c"})
+        if (annotation_of(world.claim(name), core::after_opening_annotation) == "true") annotated += name;
+      EXPECT_EQ(annotated, after_opening);
+    };
+    world.run();
+    EXPECT_EQ(world.history, row.history);
+  }
+}
+
+TEST(MultiClaimMachine, requests_no_lock_if_the_pause_after_an_opening_is_cut_short) {
+  const std::vector<std::pair<ExitCode, void (*)(JointWorld&)>> endings = {
+      {ExitCode::refused, [](JointWorld& world) { world.deny("b"); }},
+      {ExitCode::interrupted, [](JointWorld& world) { world.signal(Signal::interrupt); }},
+      {ExitCode::timed_out, [](JointWorld&) {}}};
+  for (const auto& [code, end] : endings) {
+    JointWorld world(Widgets{unlocked, keyed, keyed, {Kind::closes, seconds{100}}});
+    world.timeout = milliseconds{100'800};
+    world.after(milliseconds{100'500}, [&] { end(world); });
+    world.run();
+    EXPECT_EQ(world.failure, code);
+    EXPECT_THAT(world.history, testing::Not(HasSubstr("create a")));
+    EXPECT_EQ(std::ranges::count(world.errors, '\n'), 1) << world.errors;
   }
 }
 
