@@ -1,5 +1,6 @@
 konductor_library(operator_policies
   SOURCES
+    batch_limit.cpp
     binder.cpp
     binding.cpp
     counted_policy.cpp
@@ -12,6 +13,7 @@ konductor_library(operator_policies
     replacement.cpp
     replacement_check.cpp
   HEADERS
+    batch_limit.hpp
     binder.hpp
     binding.hpp
     counted_policy.hpp

@@ -20,6 +20,7 @@ namespace konductor::engine {
 namespace {
 
 constexpr auto max_wait_for_watch = std::chrono::milliseconds{100};  // then the claims are listed instead
+constexpr auto missed_batch_explained_after = std::chrono::seconds{3};
 
 /// Returns whether the claim's status says why it waits for this very primitive, not for an earlier one of this name.
 /// Call this only after a decision, which makes the reason `cannot_decide` untrue.
@@ -56,7 +57,11 @@ UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& ent
 GrantedPolicy::GrantedPolicy(const Uses& uses)
     : use_(uses),
       binder_({uses.kind, uses.claims, uses.terms, uses.reader, uses.writer, uses.outbox}),
-      terminating_({uses.claims, uses.outbox, uses.back_off}) {}
+      terminating_({uses.claims, uses.outbox, uses.back_off}),
+      batch_limit_({.use_within = kube::Duration{uses.kind.use_within},
+                    .max_batch = uses.settings.batch,
+                    .parallel = uses.settings.parallel,
+                    .requests_per_second = uses.settings.requests_per_second}) {}
 
 bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*now*/) {
   binder_.add(entry, known.claim);
@@ -65,9 +70,11 @@ bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*n
 }
 
 void GrantedPolicy::serve(Entry& entry, kube::Now now) {
+  if (!entry.is_live()) batch_limit_.forget(entry.name);
   if (!entry.primitive) return handle_missing_primitive(entry, now);
   if (!entry.is_live() || !use_.reader.reread_after_failure(entry, now)) return;
   core::Ledger ledger = ledger_of(entry);
+  if (use_.kind.consumes()) batch_limit_.on_progress(entry.name, progress_of(entry, ledger), now.mono);
   if (use_.withholding.is_active(now.mono)) entry.requeue_at(use_.withholding.end());
   if (const auto end = std::as_const(collections_)[entry].active_until(now.mono)) entry.requeue_at(*end);
   // Publish recorded grants first, because the next decision may take a while.
@@ -106,7 +113,7 @@ void GrantedPolicy::serve(Entry& entry, kube::Now now) {
   reserving_.forget(entry.name);
   if (step == Step::bind_claims) {
     const bool may_continue = bind_claims(entry, ledger, now);
-    if (!may_continue || is_batch_in_flight(ledger, now)) return;
+    if (!may_continue || is_batch_in_flight(entry, ledger, now)) return;
   }
   const bool may_decide = handle_unknown_fields(entry, ledger, now);
   if (may_decide) decide(entry, ledger, now);
@@ -123,6 +130,8 @@ void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now n
   const auto& primitive = *entry.primitive;
   auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
   if (primitive.takes_turns && use_.kind.offers_fairness()) core::note_turns(next, ledger.last_token);
+  if (use_.kind.consumes() && decision->grants > 0)
+    batch_limit_.on_decision(entry.name, progress_of(entry, next), now.mono);
   auto shown = use_.status.status_of(entry, *decision, find_readiness_problem(entry, now));
   show_holders(entry, next, shown);
   const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now);
@@ -137,7 +146,8 @@ Result<core::Decision> GrantedPolicy::call_plugin(const Entry& entry, const core
   const auto is_eligible = [&](const core::KnownClaim& known) {
     return may_serve(primitive, known.claim) && !collection.hides(known, now.mono);
   };
-  Decider::PolicyInput policy_input{ledger, is_eligible, use_.withholding.is_active(now.mono)};
+  const std::size_t space = core::free_slots_in(ledger, batch_size(entry, ledger, now));
+  Decider::PolicyInput policy_input{ledger, is_eligible, use_.withholding.is_active(now.mono) ? 0 : space};
   policy_input.held_without_claim = deleted_holders(use_.claims, entry, ledger);
   return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, policy_input, now);
 }
@@ -154,6 +164,7 @@ void GrantedPolicy::on_response(const InFlight& context, const Result<kube::Resp
 void GrantedPolicy::forget(const kube::NamespacedName& primitive) {
   binder_.forget(primitive);
   terminating_.forget(primitive);
+  batch_limit_.forget(primitive);
   collections_.forget(primitive);
   blocked_since_.forget(primitive);
   reserving_.forget(primitive);
@@ -229,16 +240,38 @@ Obstacles GrantedPolicy::obstacles_of(const Entry& entry, const core::Ledger& le
   obstacles.stale_view = !is_covered;
   obstacles.large_version = core::is_large_version(primitive.rv);
   obstacles.bindings_missing = binder_.has_claims(entry);
-  obstacles.batch_in_flight = is_batch_in_flight(ledger, now);
+  obstacles.batch_in_flight = is_batch_in_flight(entry, ledger, now);
   return obstacles;
+}
+
+BatchLimit::Progress GrantedPolicy::progress_of(const Entry& entry, const core::Ledger& ledger) const {
+  BatchLimit::Progress progress;
+  progress.last_token = ledger.last_token;
+  progress.is_recording = use_.status.is_writing(entry);
+  for (const auto& grant : ledger.pending) {
+    const auto* known = use_.claims.known(grant.claim, grant.uid);
+    if (known == nullptr || use_.writer.find_write_failure(*known)) continue;
+    ++progress.unpublished;
+    if (!progress.oldest_unpublished) progress.oldest_unpublished = grant.token;
+  }
+  return progress;
+}
+
+/// Returns how many grants may be pending. Grants that cannot be published do not count against the BatchLimit, or a
+/// few claims of one namespace could stop the primitive.
+std::size_t GrantedPolicy::batch_size(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
+  if (!use_.kind.consumes()) return use_.settings.batch;
+  const std::size_t stuck = ledger.pending.size() - progress_of(entry, ledger).unpublished;
+  return std::min<std::size_t>(stuck + batch_limit_.of(entry.name, now.mono), use_.settings.batch);
 }
 
 /// Returns whether new grants should wait for space in the ledger. Each batch of grants costs a write. So if the ledger
 /// is more than half full and grants are being published, waiting for them allows a larger batch.
-bool GrantedPolicy::is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const {
-  const auto space = core::free_slots_in(ledger, use_.settings.batch);
+bool GrantedPolicy::is_batch_in_flight(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
+  const auto batch = batch_size(entry, ledger, now);
+  const auto space = core::free_slots_in(ledger, batch);
   if (space == 0) return !use_.withholding.is_active(now.mono);  // withheld grants would never make space
-  if (space >= use_.settings.batch / 2) return false;
+  if (space >= batch / 2) return false;
   return std::ranges::any_of(ledger.pending, [this](const core::PendingGrant& grant) {
     const auto* known = use_.claims.known(grant.claim, grant.uid);
     return known != nullptr && known->notes.busy;
@@ -315,6 +348,8 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
       continue;  // the plugin stopped early; the next decision may grant the claim
     } else if (shows_verdict(claim, verdict)) {
       if (claim.spec.wait && (verdict != nullptr || decision.complete)) use_.claims.close(*known);
+    } else if (verdict == nullptr && !decision.complete && use_.kind.consumes()) {
+      explain_missed_batch(entry, *known, now);
     } else {
       explain_wait(entry, *known, core::waiting_of(verdict), entry.primitive->uid, now);
     }
@@ -382,6 +417,14 @@ bool GrantedPolicy::confirm_primitive(Entry& entry, const core::Claim& claim, ku
 void GrantedPolicy::finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now) {
   const core::PhaseChange ending{core::Phase::finished, known.claim.spec.outcome, message};
   entry.requeue_if_unsent(known, use_.writer.end(entry, known, ending, Priority::grant, now));
+}
+
+/// One of the next batches probably grants the claim, and a write now would delay that. But after some seconds without
+/// a status, the claim's client would report that no operator runs.
+void GrantedPolicy::explain_missed_batch(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const auto at = known.notes.first_seen + missed_batch_explained_after;
+  if (now.mono < at) return entry.requeue_at(at);
+  explain_wait(entry, known, core::waiting_of(/*verdict=*/nullptr), entry.primitive->uid, now);
 }
 
 /// Writes on a claim why it waits, but only after it has waited for a moment: most claims are granted sooner.

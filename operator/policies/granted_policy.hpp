@@ -1,5 +1,6 @@
 #pragma once
 
+#include "operator/policies/batch_limit.hpp"
 #include "operator/policies/binder.hpp"
 #include "operator/policies/opening_collection.hpp"
 #include "operator/policies/serving_policy.hpp"
@@ -50,7 +51,9 @@ class GrantedPolicy final : public ServingPolicy {
   [[nodiscard]] bool covers_ledger(const Entry& entry, const core::Ledger& ledger) const;
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, const core::Ledger& ledger, bool is_covered,
                                        kube::Now now) const;
-  [[nodiscard]] bool is_batch_in_flight(const core::Ledger& ledger, kube::Now now) const;
+  [[nodiscard]] bool is_batch_in_flight(const Entry& entry, const core::Ledger& ledger, kube::Now now) const;
+  [[nodiscard]] std::size_t batch_size(const Entry& entry, const core::Ledger& ledger, kube::Now now) const;
+  [[nodiscard]] BatchLimit::Progress progress_of(const Entry& entry, const core::Ledger& ledger) const;
   void refresh_view(Entry& entry, kube::Now now);
   bool bind_claims(Entry& entry, const core::Ledger& ledger, kube::Now now);
   bool publish_grants(Entry& entry, const core::Ledger& ledger, kube::Now now);
@@ -65,6 +68,7 @@ class GrantedPolicy final : public ServingPolicy {
   void end_completed_claims(Entry& entry, const core::Decision& decision, kube::Now now);
   bool confirm_primitive(Entry& entry, const core::Claim& claim, kube::Now now);
   void finish(Entry& entry, core::KnownClaim& known, const std::string& message, kube::Now now);
+  void explain_missed_batch(Entry& entry, core::KnownClaim& known, kube::Now now);
   void explain_wait(Entry& entry, core::KnownClaim& known, const core::PhaseChange& waits,
                     const std::string& primitive_uid, kube::Now now);
   void request_revocation(Entry& entry, core::KnownClaim& known, const core::Verdict& verdict, kube::Now now);
@@ -77,6 +81,7 @@ class GrantedPolicy final : public ServingPolicy {
   Uses use_;
   Binder binder_;
   TerminatingNamespaces terminating_;
+  BatchLimit batch_limit_;  // only for a kind that consumes
   PerPrimitive<OpeningCollection> collections_;
   PerPrimitive<std::optional<kube::MonoTime>> blocked_since_;  // since when decisions have waited for a newer view
   PerPrimitive<std::vector<std::string>> reserving_;           // keys of the claims given to publish_reservation()

@@ -85,7 +85,7 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
                                           kube::Now now) const {
   const auto observed = use_.observed.shown_to(entry.name, time);
   const auto max_grants =
-      policy_input.withholds_grants ? 0 : core::free_slots_in(policy_input.ledger, use_.settings.batch);
+      policy_input.max_grants.value_or(core::free_slots_in(policy_input.ledger, use_.settings.batch));
   const bool is_fair = entry.primitive->takes_turns && use_.kind.offers_fairness();  // namespaces take turns
   const auto& by_age = use_.claims.of(entry.name);
   const auto by_fairness =

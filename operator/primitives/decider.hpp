@@ -29,8 +29,8 @@ class Decider {
   /// What a ServingPolicy adds to the input of a decision.
   struct PolicyInput {
     const core::Ledger& ledger;
-    std::function<bool(const core::KnownClaim&)> is_eligible;  // whether this decision may serve the claim
-    bool withholds_grants = false;
+    std::function<bool(const core::KnownClaim&)> is_eligible;     // whether this decision may serve the claim
+    std::optional<std::size_t> max_grants = {};                   // absent: as many as the ledger has space for
     std::map<std::string, std::int64_t> held_without_claim = {};  // units of deleted claims whose Pods may still run
   };
   /// The numbers of claims according to the last decision.

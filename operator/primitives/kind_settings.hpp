@@ -17,11 +17,12 @@ struct KindSettings {
   std::uint32_t batch = 128;            // max. grants per status write; below the 1000 tokens per version
   // Max. requests in flight for this kind. More would not be faster, and would slow down other clients.
   std::uint32_t parallel = 16;
-  std::uint32_t max_claims = 20000;      // max. waiting claims per decision; a condition reports more
-  std::uint32_t first_claims = 64;       // waiting claims shown at first, if a plugin needs only the head
-  std::uint32_t watches = 1000;          // max. watches of the objects that decisions depend on
-  std::string rbac_hint;                 // end of the message about a missing RBAC rule: where to add it
-  std::uint32_t metrics_objects = 1000;  // max. primitives with Prometheus series of their own
+  std::uint32_t requests_per_second = 0;  // the rate limit that all kinds share; 0: none
+  std::uint32_t max_claims = 20000;       // max. waiting claims per decision; a condition reports more
+  std::uint32_t first_claims = 64;        // waiting claims shown at first, if a plugin needs only the head
+  std::uint32_t watches = 1000;           // max. watches of the objects that decisions depend on
+  std::string rbac_hint;                  // end of the message about a missing RBAC rule: where to add it
+  std::uint32_t metrics_objects = 1000;   // max. primitives with Prometheus series of their own
   // The types whose objects say in spec.allowedNamespaces which other namespaces may see them. No decision sees
   // anything else in another namespace.
   std::vector<kube::Resource> shared_types;

@@ -190,6 +190,7 @@ class App final : public core::ControllerProcess {
     // Requests get stale while they wait in the rate limiter. So each kind may have only as many requests in flight as
     // it can send in one second. `min_parallel` ensures that a slot remains for grants.
     if (options_.kube_api_qps > 0) {
+      settings.requests_per_second = static_cast<std::uint32_t>(options_.kube_api_qps);
       const auto share = static_cast<std::size_t>(options_.kube_api_qps) / count;
       settings.parallel = static_cast<std::uint32_t>(std::clamp<std::size_t>(share, min_parallel, settings.parallel));
     }

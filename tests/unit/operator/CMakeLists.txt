@@ -28,6 +28,7 @@ konductor_test(NAME unit_engine
     engine/replaced_pods_test.cpp
     engine/shared_objects_test.cpp
     engine/turns_test.cpp
+    policies/batch_limit_test.cpp
     policies/binding_test.cpp
     policies/ledger_rebase_test.cpp
     policies/opening_collection_test.cpp
