@@ -4,6 +4,7 @@
 #include "core/manifests/claim_policies.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/model/claim_lifetime.hpp"
+#include "core/model/intent.hpp"
 #include "core/model/user_annotation.hpp"
 
 #include <nlohmann/json.hpp>
@@ -213,22 +214,46 @@ json binding(const char* policy, GuardLevel level, GuardLevel by_default) {
        {"matchResources", {{"namespaceSelector", {{"matchExpressions", json::array({choice})}}}}}});
 }
 
+/// CEL: the request adds or changes the waiting_since_annotation.
+std::string sets_waiting_since() {
+  return fmt::format(
+      "object != null && object.metadata.?annotations[?{0}].hasValue() && (oldObject == null || "
+      "oldObject.metadata.?annotations[?{0}] != object.metadata.?annotations[?{0}])",
+      cel_text(waiting_since_annotation));
+}
+
+/// With an earlier time, a claim would overtake the claims of all other users.
+json no_forged_seniority() {
+  auto rule = validation(std::string("!variables.setsWaitingSince || ") + is_privileged,
+                         fmt::format("only controllers may set the annotation {}", waiting_since_annotation));
+  rule["messageExpression"] = fmt::format(
+      "'only controllers may set the annotation {}. User ' + request.userInfo.username + ' lacks the permission "
+      "act-for-others on ' + request.resource.resource",
+      waiting_since_annotation);
+  return rule;
+}
+
 /// Only privileged users may touch a claim with `lifetime: UntilReleased`. Neither a Pod nor a TTL ends such a claim,
 /// so its creator must delete it. A workload that deleted one could run beside the workload that the claim protects.
+/// The policy also has no_forged_seniority(), which no namespace may turn off either.
 std::vector<json> until_released_guard(const GuardedTypes& types) {
   const std::string lifetime = cel_text(std::string(to_string(ClaimLifetime::until_released)));
   const std::string is_until_released =
       "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == " + lifetime + ")";
-  auto rule = validation(is_privileged, "only controllers may use the lifetime UntilReleased");
+  auto rule = validation(std::string("!variables.isUntilReleased || ") + is_privileged,
+                         "only controllers may use the lifetime UntilReleased");
   rule["messageExpression"] =
       "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. "
       "User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource";
+  const std::string is_guarded = fmt::format("{} || ({})", is_until_released, sets_waiting_since());
+  json variables =
+      json::array({named("isUntilReleased", is_until_released), named("setsWaitingSince", sets_waiting_since())});
   return with_binding(until_released_policy,
                       {{"failurePolicy", "Fail"},
                        {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},
-                       {"matchConditions", json::array({named("lasts-until-released", is_until_released)})},
-                       {"variables", with_privilege_checks(json::array())},
-                       {"validations", json::array({std::move(rule)})}},
+                       {"matchConditions", json::array({named("is-for-controllers", is_guarded)})},
+                       {"variables", with_privilege_checks(std::move(variables))},
+                       {"validations", json::array({std::move(rule), no_forged_seniority()})}},
                       "Deny");
 }
 

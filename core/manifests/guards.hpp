@@ -38,8 +38,8 @@ std::vector<nlohmann::json> shared_guards(GuardLevel level);
 /// Returns the same guards for a plugin of another API group, or else nothing. `kinds` are all kinds of one plugin.
 std::vector<nlohmann::json> plugin_guards(std::span<const KindDeclaration> kinds, GuardLevel level);
 
-/// Returns the policy that reserves `lifetime: UntilReleased` for controllers, and its binding. Every installation has
-/// it, and it refuses in all namespaces, whatever their GuardLevel.
+/// Returns the policy that reserves `lifetime: UntilReleased` and the waiting_since_annotation for controllers, and its
+/// binding. Every installation has it, and it refuses in all namespaces, whatever their GuardLevel.
 std::vector<nlohmann::json> mandatory_guards();
 
 /// Returns the policies on one plugin's claims that every installation has, and their bindings.

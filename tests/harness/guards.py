@@ -18,6 +18,7 @@ from harness.world import ROOT, Api, World, wait_for
 GUARDS = ROOT / "manifests/guards"
 KINDS = (SEMAPHORE, LEASE, BARRIER, BOOKSHELF)  # the last one comes from a third party's plugin
 USER = "sync.konductor.io/user"
+WAITING_SINCE = "sync.konductor.io/waiting-since"
 # Service accounts, and what each may do in its namespace. The Pods run as `worker`.
 ACCOUNTS = {
     "worker": ["konductor-user"],
@@ -32,6 +33,7 @@ PATCHES = {
     "add a finalizer": {"metadata": {"finalizers": ["example.com/stays"]}},
     "name another user": {"metadata": {"annotations": {USER: "somebody"}}},
     "name no user": {"metadata": {"annotations": {USER: None}}},
+    "wait since earlier": {"metadata": {"annotations": {WAITING_SINCE: "2001-01-01T00:00:00Z"}}},
     "grant": {"status": {"phase": "Denied"}},  # the one phase that the claims of every kind have
 }
 

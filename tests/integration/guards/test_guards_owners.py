@@ -2,8 +2,8 @@
 import json
 import uuid
 
-from harness.guards import KINDS, OK, REFUSED, USER, guarded
-from harness.kinds import SEMAPHORE, semaphore
+from harness.guards import KINDS, OK, REFUSED, USER, WAITING_SINCE, Cast, guarded
+from harness.kinds import LEASE, SEMAPHORE, semaphore
 from harness.releases import Release, needs_release
 from harness.world import World
 
@@ -43,6 +43,29 @@ USERS = {
     ("developer", "delete", "ci"): OK,
     ("administrator", "delete", "ci"): OK,
 }
+
+# Who does what with a claim, and whether the claim has the annotation waiting-since.
+SENIORITY = {
+    ("ci", "create", True): REFUSED,
+    ("wide", "create", True): REFUSED,
+    ("trusted", "create", True): OK,
+    ("ci", "create", False): OK,
+    ("ci", "wait since earlier", False): REFUSED,
+    ("ci", "wait since earlier", True): REFUSED,
+    ("trusted", "wait since earlier", True): OK,
+    ("ci", "renew", True): OK,
+    ("ci", "delete", True): OK,
+}
+
+
+def test_only_controllers_set_seniority_even_without_the_guards(world: World, ns: str) -> None:
+    cast = Cast(world, ns)
+    for kind in (SEMAPHORE, LEASE):
+        for (who, what, is_senior), wanted in SENIORITY.items():
+            claim = cast.claim(kind)
+            claim["metadata"]["annotations"] = {"sync.konductor.io/after-opening": "true"} | ({WAITING_SINCE: "2020-01-01T00:00:00Z"} if is_senior else {})
+            seen = cast.create(who, kind, claim) if what == "create" else cast.change(who, what, kind, claim)
+            assert seen == wanted, f"{kind.claim_kind}, {who}, {what}, {is_senior}: {seen}"
 
 
 def test_a_name_with_the_uid_of_a_pod_is_that_pods_alone(world: World) -> None:

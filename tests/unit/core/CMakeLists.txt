@@ -57,6 +57,7 @@ konductor_test(NAME unit_host
     loader/wire_test.cpp
     loader/yielded_name_test.cpp
     manifests/crd_test.cpp
+    manifests/guards_test.cpp
     manifests/portable_enums_test.cpp
     manifests/served_schema_test.cpp
     manifests/words_test.cpp
