@@ -1,5 +1,6 @@
 konductor_library(jobs_claims
   SOURCES
+    blocked_locks.cpp
     claim_fields.cpp
     claim_step.cpp
     demand.cpp
@@ -16,6 +17,7 @@ konductor_library(jobs_claims
     watched_primitive.cpp
     work_order.cpp
   HEADERS
+    blocked_locks.hpp
     claim_fields.hpp
     claim_step.hpp
     demand.hpp

@@ -12,8 +12,8 @@
 // - take_in_order(): the workload requests one grant, and waits for that grant before it requests the next one.
 // - take_together(): the workload reserves several consumed grants, and then confirms all of them.
 //
-// No two workloads wait for each other, because all workloads request their grants in the same order, and a workload
-// that has to wait gives back at least the held grants that come later in this order.
+// No two workloads wait for each other, because a workload that has to wait gives back at least the held grants that
+// come later in the fixed order. It may request them in any order.
 //
 // Example: a Job needs the locks A and B, and B is taken. The steps are `create_claim` for A and then for B. When the
 // Job has waited half a second for B, `give_back` and `remove` free A. Once B is granted, `create_claim` requests A
@@ -79,7 +79,7 @@ Step wait_to_pass(const Requirement& requirement, const Claims& claims) {
 bool is_grantable(const core::Claim& claim) {
   return claim.status.phase == Phase::pending && claim.status.reason != core::exceeds_limit &&
          claim.status.reason != core::unknown_field && claim.status.reason != core::not_available &&
-         !claim.status.reason.ends_with(core::not_found_suffix);
+         claim.status.reason != core::cannot_decide && !claim.status.reason.ends_with(core::not_found_suffix);
 }
 
 /// Returns whether the claim asks for a grant or a reservation, and does not have it. That includes an ended claim.
@@ -163,7 +163,11 @@ Step take_together(const Claims& claims, const Requirements& requirements, const
   const auto consumed = consumed_of(requirements);
   std::vector<core::ReservationState> states;
   for (const auto& item : consumed) states.push_back(reservation_of(claim_for(item, claims), context.now));
-  const auto next = core::next_reservation_step(states, context.waited, context.yields);
+  const auto closing = std::ranges::count_if(consumed, [](const auto& item) { return item.kind->closes; });
+  const auto next =
+      core::next_step_with_closing(states, static_cast<std::size_t>(closing), context.waited, context.yields);
+  if (next.kind == Next::start) return {Step::Kind::start};
+  if (next.kind == Next::wait) return {.requeue_after = next.wait_for};
   const Requirement& requirement = consumed[next.index];
   const ManagedClaim* claim = claim_for(requirement, claims);
   switch (next.kind) {
@@ -172,10 +176,10 @@ Step take_together(const Claims& claims, const Requirements& requirements, const
     case Next::confirm: return step_for_claim(Step::Kind::confirm, *claim);
     case Next::drop: return drop_claim(*claim);
     case Next::yield: return step_for_claim(Step::Kind::yield, *claim);
-    case Next::start: return {Step::Kind::start};
+    case Next::start:
     case Next::wait: break;
   }
-  return {.requeue_after = next.wait_for};
+  return {};
 }
 
 Step announce(const Claims& claims, const Requirements& requirements, bool only_overtaken = false) {
@@ -187,16 +191,23 @@ Step announce(const Claims& claims, const Requirements& requirements, bool only_
   return {};
 }
 
-/// `missing` is the first unmet requirement, and is for a grant.
+/// `missing` is the unmet requirement for a grant that comes next.
 Step take_in_order(const Requirement& missing, const Claims& claims, const Requirements& requirements,
                    const StepContext& context) {
+  const bool holds_nothing = std::ranges::none_of(claims, &ManagedClaim::holds);
+  if (const Step step = context.announces_first ? announce(claims, requirements) : Step{};
+      step.kind != Step::Kind::none)
+    return step;
   if (const auto* awaited = awaited_claim(claims)) {
+    // The claim would get the lock that a workload ahead is giving back, and would have to give it back too.
+    if (context.is_misplaced && holds_nothing) return drop_claim(*awaited);
     const Step step = wait_for_grant(*awaited, claims, requirements, context);
     // An announcement costs two more writes, so the workload announces itself only if it really has to wait.
     const bool is_queued = step.kind == Step::Kind::none && context.has_waited && is_grantable(awaited->claim);
     return is_queued ? announce(claims, requirements) : step;
   }
-  if (!context.is_first && std::ranges::none_of(claims, &ManagedClaim::holds)) return announce(claims, requirements);
+  if (!context.may_ask && holds_nothing) return announce(claims, requirements);
+  if (context.awaits_rival) return {};
   const auto* claim = claim_for(missing, claims);
   if (claim == nullptr) return {Step::Kind::create_claim, &missing};
   return claim->claim.stands_by() ? step_for_claim(Step::Kind::confirm, *claim) : Step{};
@@ -213,7 +224,7 @@ Step reserve_first(const Claims& claims, const Requirements& requirements, const
   return take_together(claims, requirements, context);
 }
 
-/// `missing` is the first unmet requirement, and is for a held grant.
+/// `missing` is the unmet requirement for a held grant that comes next.
 Step take_held(const Requirement& missing, const Claims& claims, const Requirements& requirements,
                const StepContext& context) {
   // The workload has lost a held grant, so it could not use a consumed grant before that expires.
@@ -259,10 +270,27 @@ const Requirement* awaited_while_closed(const Requirements& requirements) {
   return &*closed;
 }
 
+/// Returns whether the workload is using up units, on the strength of fresh grants of all primitives that have closed
+/// since. It then starts, so that these units are not wasted.
+bool is_past_closing(const Claims& claims, const Requirements& requirements, kube::WallTime now) {
+  using enum core::ReservationState;
+  bool uses_units = false;
+  for (const Requirement& requirement : consumed_of(requirements)) {
+    const auto state = reservation_of(claim_for(requirement, claims), now);
+    if (requirement.kind->closes ? state != granted : state == lost) return false;
+    if (!requirement.kind->closes && (state == confirmed || state == granted)) uses_units = true;
+  }
+  return uses_units && !lacks_held(claims, requirements);
+}
+
 Step advance(const Claims& claims, const Requirements& requirements, const StepContext& context) {
-  if (const auto* awaited = awaited_while_closed(requirements)) return wait_outside(*awaited, claims, requirements);
+  if (const auto* awaited = awaited_while_closed(requirements);
+      awaited != nullptr && !is_past_closing(claims, requirements, context.now))
+    return wait_outside(*awaited, claims, requirements);
   const auto missing = std::ranges::find_if(requirements.all, [&](const auto& item) { return !is_met(item, claims); });
   const bool lacks_only_consumed = missing == requirements.all.end() || missing->kind->consumes();
+  if (context.is_paced && std::ranges::none_of(claims, [](const auto& managed) { return managed.kind->consumes(); }))
+    return {};
   if (lacks_only_consumed && consumed_of(requirements).size() > 1) return take_together(claims, requirements, context);
   // The operator deletes the claim of an expired grant. The workload then asks again.
   const bool has_expired =
@@ -270,7 +298,8 @@ Step advance(const Claims& claims, const Requirements& requirements, const StepC
   // A workload has no requirements if it is invalid, is stopped, or is not for Konductor, so it must not be started.
   if (missing == requirements.all.end())
     return requirements.all.empty() || has_expired ? Step{} : Step{Step::Kind::start};
-  if (missing->is_held()) return take_held(*missing, claims, requirements, context);
+  if (missing->is_held())
+    return take_held(context.first_choice != nullptr ? *context.first_choice : *missing, claims, requirements, context);
   if (missing->kind->mode == Mode::granted) return take_in_order(*missing, claims, requirements, context);
   return wait_outside(*missing, claims, requirements);
 }
@@ -307,6 +336,12 @@ bool is_met(const Requirement& requirement, const Claims& claims) {
 
 std::span<const Requirement> consumed_of(const Requirements& requirements) {
   return {std::ranges::find_if(requirements.all, &Requirement::is_consumed), requirements.all.end()};
+}
+
+bool waits_outside(const Claims& claims, const Requirements& requirements) {
+  return std::ranges::any_of(requirements.all, [&](const auto& item) {
+    return item.is_closed() || (item.kind->mode != Mode::granted && !is_met(item, claims));
+  });
 }
 
 bool lacks_held(const Claims& claims, const Requirements& requirements) {
@@ -349,6 +384,13 @@ const ManagedClaim* done_claim(const Claims& claims, const Requirements& require
 const ManagedClaim* awaited_claim(const Claims& claims) {
   const auto found = std::ranges::find_if(claims, is_awaited);
   return found == claims.end() ? nullptr : &*found;
+}
+
+const Requirement* awaited_lock(const Claims& claims, const Requirements& requirements) {
+  const auto* awaited = awaited_claim(claims);
+  if (awaited == nullptr || awaited->kind->consumes() || !is_grantable(awaited->claim)) return nullptr;
+  const auto found = std::ranges::find_if(requirements.all, [&](const auto& item) { return is_for(*awaited, item); });
+  return found == requirements.all.end() ? nullptr : &*found;
 }
 
 const ManagedClaim* held_grant(const Claims& claims) {

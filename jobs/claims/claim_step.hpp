@@ -46,18 +46,23 @@ struct Step {
 /// The inputs of a step besides the workload and its claims.
 struct StepContext {
   kube::WallTime now{};
-  bool is_first = true;                  // no workload that needs the same grants goes first
-  bool insists = false;                  // it keeps its grants while it waits for more
-  bool has_waited = false;               // `waited` is too long for a grant that was free
-  const Workload* deleted = nullptr;     // the last known state of a deleted workload
-  kube::Duration waited{0};              // for the awaited_claim(), since the operator acknowledged it
-  int yields = 0;                        // how many `yield` steps the workload has taken
-  bool expects_long_wait = false;        // it, or a workload with equal requirements, has exceeded long_wait
-  bool is_throttled = false;             // it has exceeded long_wait at some time since it began to wait
-  bool follows_throttled = false;        // a throttled workload with equal requirements goes first
-  bool insists_while_throttled = false;  // like `insists`, while it waits for a consumed grant
-  GateHistory gates = {};                // only for a Pod
-  bool cannot_start_now = false;         // WaitOptions::forbids_waiting(), and its time_to_give_up() has passed
+  bool may_ask = true;                        // see WaitQueues
+  bool insists = false;                       // it keeps its grants while it waits for more
+  bool has_waited = false;                    // `waited` is too long for a grant that was free
+  const Workload* deleted = nullptr;          // the last known state of a deleted workload
+  kube::Duration waited{0};                   // for the awaited_claim(), since the operator acknowledged it
+  int yields = 0;                             // how many `yield` steps the workload has taken
+  bool expects_long_wait = false;             // it, or a workload with equal requirements, has exceeded long_wait
+  bool is_throttled = false;                  // it has exceeded long_wait at some time since it began to wait
+  bool follows_throttled = false;             // a throttled workload with equal requirements goes first
+  bool insists_while_throttled = false;       // like `insists`, while it waits for a consumed grant
+  GateHistory gates = {};                     // only for a Pod
+  bool cannot_start_now = false;              // WaitOptions::forbids_waiting(), and its time_to_give_up() has passed
+  const Requirement* first_choice = nullptr;  // the unmet lock to ask for next; null: the first in the fixed order
+  bool is_misplaced = false;     // it may not ask, and waits for another lock than the one that its queue lacks
+  bool is_paced = false;         // enough other workloads are asking the primitive that has opened
+  bool announces_first = false;  // an older rival waits for its announcement
+  bool awaits_rival = false;     // it waits for the announcement of a newer rival
 };
 
 /// Returns the next step towards meeting all requirements of a workload that has not started. The result does not
@@ -77,6 +82,8 @@ enum class RequirementStage {
 [[nodiscard]] Step drop_claim(const ManagedClaim& claim);
 
 [[nodiscard]] bool is_met(const Requirement& requirement, const Claims& claims);
+/// Returns whether the workload waits for a primitive to open. It requests no grant meanwhile.
+[[nodiscard]] bool waits_outside(const Claims& claims, const Requirements& requirements);
 [[nodiscard]] bool lacks_held(const Claims& claims, const Requirements& requirements);
 /// Returns the requirements for consumed grants. They come last in `requirements.all`.
 [[nodiscard]] std::span<const Requirement> consumed_of(const Requirements& requirements);
@@ -90,6 +97,8 @@ enum class RequirementStage {
 
 /// Returns the claim whose grant the workload is waiting for, or null.
 [[nodiscard]] const ManagedClaim* awaited_claim(const Claims& claims);
+/// Returns the requirement of the awaited_claim() if that is for a held grant, and only has to wait. Otherwise null.
+[[nodiscard]] const Requirement* awaited_lock(const Claims& claims, const Requirements& requirements);
 
 [[nodiscard]] const ManagedClaim* held_grant(const Claims& claims);
 /// Returns whether the workload has a held grant, or waits for one.

@@ -265,11 +265,11 @@ void drop_unexpected_identities(Requirements& requirements, const Claims& claims
 }
 
 kube::Request create_claim(const Workload& workload, const Requirement& requirement, const WaitOptions& options,
-                           kube::WallTime requested_at, core::Intent intent) {
+                           const ClaimPlace& place, core::Intent intent) {
   const auto& kind = *requirement.kind;
   json spec = {{kind.primitive_field, requirement.primitive},
                {"holder", workload.type->singular + "/" + workload.name.name},
-               {"requestedAt", kube::to_rfc3339_micro(requested_at)}};
+               {"requestedAt", kube::to_rfc3339_micro(place.requested_at)}};
   if (!requirement.ns.empty()) spec["namespace"] = requirement.ns;
   if (!kind.units_field.empty()) spec[kind.units_field] = requirement.units;
   if (requirement.round > 0) spec[kind.wait.round_field] = requirement.round;
@@ -287,7 +287,10 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
     set_priority(object, options.priority);
   write_fields(requirement, object);
   core::describe_work(object, intent, requirement.work);
-  if (requirement.is_overtaken) object["metadata"]["annotations"][core::overtaken_annotation] = "true";
+  json& annotations = object["metadata"]["annotations"];
+  if (requirement.is_overtaken) annotations[core::overtaken_annotation] = "true";
+  if (place.waiting_since) annotations[core::waiting_since_annotation] = kube::to_rfc3339_micro(*place.waiting_since);
+  if (place.is_after_opening) annotations[core::after_opening_annotation] = "true";
   // The owner ties the claim to this UID. Otherwise it could count for a deleted primitive that had the same name.
   if (kind.claim_owner == core::ClaimOwner::primitive && requirement.primitive_uid)
     object["metadata"]["ownerReferences"][0] = {{"apiVersion", api_version},

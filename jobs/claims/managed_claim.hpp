@@ -97,9 +97,15 @@ using Claims = std::vector<ManagedClaim>;
 void drop_unexpected_identities(Requirements& requirements, const Claims& claims,
                                 const std::set<std::string>& identity_refusals);
 
-/// Creates the claim for a requirement. `requested_at` orders claims that are created in the same second.
+/// What decides the place of a new claim in its queue, besides its priority.
+struct ClaimPlace {
+  kube::WallTime requested_at{};                     // orders claims that are created in the same second
+  std::optional<kube::WallTime> waiting_since = {};  // see core::waiting_since_annotation
+  bool is_after_opening = false;                     // see core::after_opening_annotation
+};
+
 [[nodiscard]] kube::Request create_claim(const Workload& workload, const Requirement& requirement,
-                                         const WaitOptions& options, kube::WallTime requested_at,
+                                         const WaitOptions& options, const ClaimPlace& place,
                                          core::Intent intent = core::Intent::acquire);
 /// Lets a claim that is announced or reserved ask for its grant.
 [[nodiscard]] kube::Request confirm_claim(const ManagedClaim& claim);

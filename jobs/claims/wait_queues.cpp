@@ -2,55 +2,117 @@
 
 #include <algorithm>
 #include <iterator>
-#include <utility>
 
 namespace konductor::jobs {
 
-std::optional<std::string> WaitQueues::put(const std::string& key, std::optional<Demand> demand) {
-  const bool was_first = is_first(key);
+WaitQueues::Keys WaitQueues::put(const std::string& key, std::optional<Demand> demand) {
+  const auto old = entries_.find(key);
+  if (old == entries_.end() ? !demand : demand == old->second) return {};
+  Keys changed;
   // The previous queue stays for now, even if it is empty, because the new demand may rejoin it.
-  auto old_entry = entries_.extract(key);
-  if (old_entry) {
-    const Entry& entry = old_entry.mapped();
-    queues_.at(entry.demand.queue).erase(rank_of(entry));
-    for (const auto& primitive : entry.demand.primitives)
-      starved_.erase({primitive, entry.demand.created, entry.number});
-  }
+  const auto previous = entries_.extract(key);
+  if (previous) remove(key, previous.mapped());
   if (demand) {
-    // The workload keeps its number, so that an update does not move it behind workloads of the same second.
-    if (!old_entry) ++joined_;
-    const std::uint64_t number = old_entry ? old_entry.mapped().number : joined_;
-    Entry& entry = entries_[key];
-    entry = {std::move(*demand), number};
-    queues_[entry.demand.queue].emplace(rank_of(entry), key);
-    if (entry.demand.is_starved)
-      for (const auto& primitive : entry.demand.primitives)
-        starved_.emplace(primitive, entry.demand.created, entry.number);
+    add(key, *demand);
+    rebalance(demand->queue, changed);
+    entries_.emplace(key, std::move(*demand));
   }
-  // Only in the workload's previous queue can another workload have become the first.
-  if (!old_entry) return std::nullopt;
-  const auto queue = queues_.find(old_entry.mapped().demand.queue);
-  if (queue->second.empty()) {
-    queues_.erase(queue);
-    return std::nullopt;
-  }
-  const std::string& first = queue->second.begin()->second;
-  return was_first && first != key ? std::optional(first) : std::nullopt;
+  if (previous) rebalance(previous.mapped().queue, changed);
+  std::erase(changed, key);
+  return changed;
 }
 
-bool WaitQueues::is_first(const std::string& key) const {
+WaitQueues::Keys WaitQueues::widen(const std::string& key) {
   const auto entry = entries_.find(key);
-  return entry == entries_.end() || queues_.at(entry->second.demand.queue).begin()->second == key;
+  if (entry == entries_.end()) return {};
+  Queue& queue = queues_.at(entry->second.queue);
+  ++queue.width;
+  ++queue.passed;
+  const std::string oldest = queue.by_age.begin()->second;
+  const bool lets_oldest_ask = queue.passed == max_passed && oldest != key;
+  Keys changed = put(key, std::nullopt);
+  if (lets_oldest_ask) changed.push_back(oldest);
+  return changed;
+}
+
+WaitQueues::Keys WaitQueues::narrow(const std::string& key, const std::string& primitive) {
+  const auto entry = entries_.find(key);
+  if (entry == entries_.end()) return {};
+  Queue& queue = queues_.at(entry->second.queue);
+  queue.width = 1;
+  queue.bottleneck = primitive;
+  Keys changed;
+  rebalance(entry->second.queue, changed);
+  return changed;
+}
+
+void WaitQueues::remove(const std::string& key, const Demand& demand) {
+  const Age age{demand.since, key};
+  Queue& queue = queues_.at(demand.queue);
+  queue.askers.erase({-demand.priority, age});
+  queue.others.erase({-demand.priority, age});
+  if (*queue.by_age.begin() == age) queue.passed = 0;
+  queue.by_age.erase(age);
+  for (const auto& primitive : demand.primitives) starved_.erase({primitive, age});
+}
+
+void WaitQueues::add(const std::string& key, const Demand& demand) {
+  const Age age{demand.since, key};
+  Queue& queue = queues_.try_emplace(demand.queue, Queue{.width = first_width_}).first->second;
+  const Rank rank{-demand.priority, age};
+  const bool is_behind_askers = !queue.others.empty() && *queue.others.begin() < rank;
+  (is_behind_askers ? queue.others : queue.askers).insert(rank);
+  queue.by_age.insert(age);
+  if (queue.by_age.size() > 1) queue.has_peers = true;
+  if (!demand.is_starved) return;
+  for (const auto& primitive : demand.primitives) starved_.emplace(primitive, age);
+}
+
+/// All of `askers` rank before all of `others`, so only the workloads at the border move.
+void WaitQueues::rebalance(const std::string& name, Keys& changed) {
+  const auto found = queues_.find(name);
+  Queue& queue = found->second;
+  const auto move_one = [&changed](std::set<Rank>& from, std::set<Rank>::iterator which, std::set<Rank>& to) {
+    changed.push_back(which->second.second);
+    to.insert(from.extract(which));
+  };
+  while (queue.askers.size() > queue.width) move_one(queue.askers, std::prev(queue.askers.end()), queue.others);
+  while (queue.askers.size() < queue.width && !queue.others.empty())
+    move_one(queue.others, queue.others.begin(), queue.askers);
+  if (queue.askers.empty()) queues_.erase(found);
+}
+
+const WaitQueues::Queue* WaitQueues::queue_of(const std::string& key) const {
+  const auto entry = entries_.find(key);
+  return entry == entries_.end() ? nullptr : &queues_.at(entry->second.queue);
+}
+
+bool WaitQueues::may_ask(const std::string& key) const {
+  const Queue* queue = queue_of(key);
+  if (queue == nullptr) return true;
+  if (queue->passed >= max_passed && queue->by_age.begin()->second == key) return true;
+  const Demand& demand = entries_.at(key);
+  return queue->askers.contains({-demand.priority, {demand.since, key}});
+}
+
+bool WaitQueues::has_peers(const std::string& key) const {
+  const Queue* queue = queue_of(key);
+  return queue != nullptr && queue->has_peers;
+}
+
+std::optional<std::string> WaitQueues::bottleneck_of(const std::string& key) const {
+  const Queue* queue = queue_of(key);
+  return queue == nullptr ? std::nullopt : queue->bottleneck;
 }
 
 bool WaitQueues::insists(const std::string& key) const {
   const auto entry = entries_.find(key);
-  if (entry == entries_.end() || !entry->second.demand.is_starved) return false;
-  const Entry& self = entry->second;
-  return std::ranges::all_of(self.demand.primitives, [&](const std::string& primitive) {
+  if (entry == entries_.end() || !entry->second.is_starved) return false;
+  const Demand& demand = entry->second;
+  return std::ranges::all_of(demand.primitives, [&](const std::string& primitive) {
     // starved_ is sorted by primitive, then by age. So the oldest workload is the first element of its primitive.
-    const auto own = starved_.find({primitive, self.demand.created, self.number});
-    return own == starved_.begin() || std::get<std::string>(*std::prev(own)) != primitive;
+    const auto own = starved_.find({primitive, {demand.since, key}});
+    return own == starved_.begin() || std::prev(own)->first != primitive;
   });
 }
 

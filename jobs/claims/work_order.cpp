@@ -1,5 +1,7 @@
 #include "jobs/claims/work_order.hpp"
 
+#include <ranges>
+
 namespace konductor::jobs {
 namespace {
 
@@ -109,6 +111,18 @@ std::vector<std::string> WorkOrder::tied_with(const Workload& workload, const Re
       if (!is_older(it->first, requirement.work) && !is_older(requirement.work, it->first)) keys.push_back(it->second);
   }
   std::erase(keys, workload.key());
+  return keys;
+}
+
+std::vector<std::string> WorkOrder::newer_than(const Workload& workload, const Requirement& requirement,
+                                               std::size_t limit) const {
+  std::vector<std::string> keys;
+  const auto group = requirement.has_ordered_work() ? groups_.find(group_name(workload, requirement)) : groups_.end();
+  if (group == groups_.end()) return keys;
+  for (const auto& [age, key] : std::views::reverse(group->second.waiting)) {
+    if (keys.size() == limit || !is_older(requirement.work, age)) break;
+    keys.push_back(key);
+  }
   return keys;
 }
 

@@ -31,6 +31,9 @@ class WorkOrder {
   void describe(const Workload& workload, Requirement& requirement) const;
   /// Returns the keys of the workloads from the same second whose order relative to this workload is unknown.
   [[nodiscard]] std::vector<std::string> tied_with(const Workload& workload, const Requirement& requirement) const;
+  /// Returns the keys of at most `limit` waiting workloads that are newer than this workload, the newest first.
+  [[nodiscard]] std::vector<std::string> newer_than(const Workload& workload, const Requirement& requirement,
+                                                    std::size_t limit) const;
 
  private:
   struct Entry {

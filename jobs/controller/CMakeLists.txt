@@ -1,6 +1,7 @@
 konductor_library(jobs_controller
   SOURCES
     claim_acquirer.cpp
+    queue_places.cpp
     reconcile_queue.cpp
     explanation.cpp
     failure.cpp
@@ -20,6 +21,7 @@ konductor_library(jobs_controller
     workload_writer.cpp
   HEADERS
     claim_acquirer.hpp
+    queue_places.hpp
     reconcile_queue.hpp
     explanation.hpp
     failure.hpp

@@ -2,7 +2,6 @@
 
 #include "core/model/claim_writes.hpp"
 #include "core/model/reservation.hpp"
-#include "jobs/claims/demand.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/time.hpp"
@@ -46,29 +45,33 @@ StepContext ClaimAcquirer::update(const std::string& key, const KnownWorkload& k
   auto& state = workloads_[key];
   context.yields = state.yields;
   // The wait for a grant counts only from when the operator has acknowledged the claim.
-  kube::Duration consumed_wait{0};
+  QueuePlaces::Wait wait;
   const auto* awaited = awaited_claim(known.claims);
   if (awaited != nullptr && awaited->claim.status.acknowledged) {
     const bool reserves = awaited->claim.spec.intent == core::Intent::reserve;
     // The timer restarts when the claim becomes a reservation, because the intent is part of the timer's state.
     const auto since = state.awaited.since(awaited->claim.metadata.uid + (reserves ? " reserves" : ""), now.mono);
+    wait.acknowledged = since;
     context.waited = now.mono - since;
     context.has_waited = context.waited >= parts_.settings.give_back_after;
     if (!context.has_waited && requirements.all.size() > 1)
       parts_.due.add(key, since + parts_.settings.give_back_after);
     // The waits for several consumed grants add up, because a held grant is idle during all of them.
-    consumed_wait = context.waited;
+    wait.for_consumed = context.waited;
     if (const auto* held = held_grant(known.claims); held != nullptr && awaited->kind->consumes())
-      consumed_wait = std::max(consumed_wait, now.mono - state.idle.since(held->claim.metadata.uid, now.mono));
+      wait.for_consumed = std::max(wait.for_consumed, now.mono - state.idle.since(held->claim.metadata.uid, now.mono));
     // Reconcile again when the wait reaches long_wait. A workload with held grants is reconciled at each multiple of
     // long_wait, because it may keep those grants only until an older workload begins to insist.
-    const bool is_timed = competes_for_held(known.claims) || (consumed_wait < long_wait && requirements.all.size() > 1);
+    const bool is_timed =
+        competes_for_held(known.claims) || (wait.for_consumed < long_wait && requirements.all.size() > 1);
     if (context.has_waited && awaited->kind->consumes() && is_timed)
-      parts_.due.add(key, now.mono + long_wait - consumed_wait % long_wait);
+      parts_.due.add(key, now.mono + long_wait - wait.for_consumed % long_wait);
   }
-  join_queues(key, known, requirements, consumed_wait, context);
+  places_.update(key, known, requirements, wait, now, context);
   if (requirements.options.forbids_waiting() && known.workload && known.workload->is_waiting()) {
-    context.is_first = true;  // only its own claims can show whether its grants are free
+    // Only its own claims can show whether its grants are free.
+    context.may_ask = true;
+    context.is_misplaced = false;
     context.cannot_start_now = time_blockage(key, time_to_give_up(known.claims, requirements), now);
   } else {
     state.blocked = {};
@@ -82,34 +85,6 @@ bool ClaimAcquirer::time_blockage(const std::string& key, std::optional<kube::Du
   if (now.mono >= since + *limit) return true;
   parts_.due.add(key, since + *limit);
   return false;
-}
-
-void ClaimAcquirer::join_queues(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
-                                kube::Duration consumed_wait, StepContext& context) {
-  const Workload* workload = known.workload ? &*known.workload : nullptr;
-  const auto demand = throttled_demand_of(workload, known.claims, requirements);
-  // A workload that has exceeded long_wait remains a long waiter for as long as it waits for a consumed grant.
-  const bool waits_long =
-      demand && awaits_consumed_grant(known.claims) && (consumed_wait >= long_wait || long_waiters_.contains(key));
-  long_waiters_.put(key, waits_long ? demand : std::nullopt);
-  context.expects_long_wait = demand && long_waiters_.has_queue(demand->queue);
-  // A new leader has empty queues. It recognizes a throttled workload by a reservation without the held grants.
-  context.is_throttled =
-      demand && (waits_long || throttled_.contains(key) || reserves_without_held(known.claims, requirements));
-  set_demand(throttled_, key, context.is_throttled ? demand : std::nullopt);
-  context.follows_throttled = !throttled_.is_first(key);
-  context.insists_while_throttled = throttled_.insists(key);
-  // Workloads that need the same held grants but other consumed grants must not wait behind a throttled workload.
-  const bool stands_aside = context.is_throttled && !competes_for_held(known.claims);
-  set_demand(queues_, key, stands_aside ? std::nullopt : demand_of(workload, known.claims, requirements));
-  context.is_first = queues_.is_first(key) && !context.follows_throttled;
-  context.insists = queues_.insists(key);
-}
-
-void ClaimAcquirer::stand_aside(const std::string& key) {
-  set_demand(queues_, key, std::nullopt);
-  set_demand(throttled_, key, std::nullopt);
-  long_waiters_.put(key, std::nullopt);
 }
 
 void ClaimAcquirer::leave_queue(const std::string& key, const KnownWorkload& known) {
@@ -126,10 +101,6 @@ bool ClaimAcquirer::counts_predecessor(const Workload& workload, const Requireme
            const auto* known = parts_.view.find(key);
            return known != nullptr && claim_for(requirement, known->claims) != nullptr;
          });
-}
-
-void ClaimAcquirer::set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand) {
-  if (const auto next = queues.put(key, std::move(demand))) parts_.due.add(*next);
 }
 
 /// The view learns of the write only from the watch. So the function pauses after each write, or else it would repeat
@@ -160,9 +131,9 @@ void ClaimAcquirer::create(const Workload& workload, const Step& step, const Wai
     if (!parts_.view.put_claim(kind, *response)) return std::unexpected(claim_names_no_workload(operation));
     return CallResult::succeeded;
   };
-  last_requested_ = std::max(now.server, last_requested_ + kube::Duration{1});  // never equal, so it orders claims
-  parts_.outbox.send({workload.key(), operation, std::move(handle)},
-                     create_claim(workload, requirement, options, last_requested_, step.intent));
+  parts_.outbox.send(
+      {workload.key(), operation, std::move(handle)},
+      create_claim(workload, requirement, options, places_.place_for(workload, step, now.server), step.intent));
 }
 
 void ClaimAcquirer::take_step(const Step& step, const Workload& workload, const WaitOptions& options, Now now) {
@@ -211,7 +182,7 @@ void ClaimAcquirer::release(const ManagedClaim& claim, const char* outcome) {
 }
 
 void ClaimAcquirer::forget(const std::string& key) {
-  stand_aside(key);
+  places_.forget(key);
   leaving_.erase(key);
   workloads_.erase(key);
 }

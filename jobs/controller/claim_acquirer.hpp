@@ -1,8 +1,8 @@
 #pragma once
 
 #include "jobs/claims/claim_step.hpp"
-#include "jobs/claims/wait_queues.hpp"
 #include "jobs/controller/machine_parts.hpp"
+#include "jobs/controller/queue_places.hpp"
 #include "jobs/controller/state_timer.hpp"
 
 #include <map>
@@ -15,13 +15,12 @@ namespace konductor::jobs {
 /// Creates, renews and deletes the claims of workloads; WorkloadWriter writes the workloads.
 class ClaimAcquirer {
  public:
-  explicit ClaimAcquirer(const MachineParts& parts) : parts_(parts) {}
+  explicit ClaimAcquirer(const MachineParts& parts) : parts_(parts), places_(parts) {}
 
-  /// Updates the workload's timers and WaitQueues, schedules its next reconcile, and returns the input of next_step().
+  /// Updates the workload's timers and QueuePlaces, schedules its next reconcile, and returns the input of next_step().
   StepContext update(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
                      kube::Now now);
-  /// Removes the workload from the WaitQueues until its next update(), so that the workloads behind it can ask.
-  void stand_aside(const std::string& key);
+  void stand_aside(const std::string& key) { places_.stand_aside(key); }
   /// Call this when the workload asks for nothing any more.
   void leave_queue(const std::string& key, const KnownWorkload& known);
 
@@ -53,19 +52,13 @@ class ClaimAcquirer {
   void write_primitive(const Workload& workload, const Requirement& requirement, kube::Now now);
   void create(const Workload& workload, const Step& step, const WaitOptions& options, kube::Now now);
   [[nodiscard]] bool counts_predecessor(const Workload& workload, const Requirement& requirement) const;
-  void join_queues(const std::string& key, const KnownWorkload& known, const Requirements& requirements,
-                   kube::Duration consumed_wait, StepContext& context);
   bool time_blockage(const std::string& key, std::optional<kube::Duration> limit, kube::Now now);
-  void set_demand(WaitQueues& queues, const std::string& key, std::optional<Demand> demand);
   void send(const ManagedClaim& claim, Verb verb, kube::Request request);
 
   MachineParts parts_;
   std::map<std::string, PerWorkload> workloads_;  // by workload key
-  WaitQueues queues_;                             // workloads that need several held grants
-  WaitQueues throttled_;                          // a throttled workload stays here until it starts
-  WaitQueues long_waiters_;                       // throttled workloads that have exceeded long_wait and still wait
-  std::set<std::string> leaving_;                 // keys of workloads that may be over, but still have a counted claim
-  kube::WallTime last_requested_{};               // spec.requestedAt of the last claim
+  QueuePlaces places_;
+  std::set<std::string> leaving_;  // keys of workloads that may be over, but still have a counted claim
 };
 
 [[nodiscard]] Error claim_names_no_workload(const std::string& operation);

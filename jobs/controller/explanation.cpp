@@ -125,7 +125,8 @@ Explanation on_claim(const Requirement& requirement, const ManagedClaim& managed
   if (!claim.status.acknowledged) return on_no_operator(requirement);
   if (claim.status.reason.empty()) return {};
   const bool warns_at_once = is_terminal(claim.status.phase) || claim.status.reason == core::exceeds_limit ||
-                             claim.status.reason == core::order_unknown || claim.status.reason == core::unknown_field;
+                             claim.status.reason == core::order_unknown || claim.status.reason == core::unknown_field ||
+                             claim.status.reason == core::cannot_decide;
   if (warns_at_once) return {PlanEvent{/*warning=*/true, claim.status.reason, describe_claim(managed)}};
   const PlanEvent waits{/*warning=*/false, core::waiting_reason, describe_claim(managed)};
   // The primitive may be about to be created or shared. So these reasons become Warnings only if they last.
@@ -227,7 +228,7 @@ Explanation on_closed_requirements(const Workload& workload, const Claims& claim
 }
 
 Explanation on_waiting(const Workload& workload, const Claims& claims, const Requirements& requirements,
-                       bool is_first) {
+                       const StepContext& context) {
   std::vector<std::string> grants;
   for (const auto& requirement : requirements.all) {
     const auto* claim = claim_for(requirement, claims);
@@ -239,10 +240,12 @@ Explanation on_waiting(const Workload& workload, const Claims& claims, const Req
     if (claim != nullptr && is_worth_reporting(*claim)) return about(&requirement, on_claim(requirement, *claim));
     grants.push_back(to_string(requirement));
   }
-  if (is_first || std::ranges::any_of(claims, &ManagedClaim::holds)) return {};
-  return {PlanEvent{
+  const PlanEvent behind{
       /*warning=*/false, core::waiting_reason,
-      fmt::format("it waits behind other {}s that need {}", workload.type->noun(), fmt::join(grants, " and "))}};
+      fmt::format("it waits behind other {}s that need {}", workload.type->noun(), fmt::join(grants, " and "))};
+  if (context.is_paced) return {.late_warning = behind};  // this wait is usually too short to be worth a write
+  if (context.may_ask || std::ranges::any_of(claims, &ManagedClaim::holds)) return {};
+  return {behind};
 }
 
 /// Konductor only lets Kueue queue the workload, and cannot take that back when the primitive closes.
@@ -282,7 +285,7 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
   if (was_started_with_any(workload, claims)) return {};
   if (std::ranges::any_of(requirements.all, &Requirement::is_closed))
     return on_closed_requirements(workload, claims, requirements, context.now);
-  return on_waiting(workload, claims, requirements, context.is_first);
+  return on_waiting(workload, claims, requirements, context);
 }
 
 PlanEvent deadlock_event(const Workload& workload, const std::vector<std::string>& cycle) {

@@ -1,27 +1,49 @@
 #include "jobs/controller/reconcile_queue.hpp"
 
+#include "jobs/workloads/annotation_values.hpp"
+
 #include <algorithm>
+#include <limits>
 
 // A workload moves through two stages. add() puts it into timers_. When its time has come, take() moves it to the queue
 // of its namespace. take() then returns the first workload of the first queue in heads_ whose namespace may send a
 // request.
 namespace konductor::jobs {
 
+namespace {
+
+constexpr std::int64_t most_urgent = std::numeric_limits<std::int64_t>::min();
+
+std::int64_t urgency_of(const KnownWorkload& known) {
+  if (!known.workload->is_waiting() || std::ranges::any_of(known.claims, &ManagedClaim::holds)) return most_urgent;
+  const auto priority = parse_integer(known.workload->annotation(priority_annotation)).value_or(0);
+  return -std::max(priority, most_urgent + 1);
+}
+
+}  // namespace
+
 void ReconcileQueue::add(const std::string& key, kube::MonoTime at) {
-  const auto [stored, is_new] = by_key_.try_emplace(key);
-  Entry& entry = stored->second;
-  if (!is_new) {
-    if (std::get<kube::MonoTime>(entry) <= at) return;
-    const bool was_timer = timers_.erase(entry) > 0;
-    if (!was_timer) dequeue(entry, /*is_taken=*/false);
-  }
-  // The age of the workload orders entries with the same due time. A workload whose state is unknown counts as oldest.
   const auto* known = view_.find(key);
   if (known != nullptr && known->workload)
-    entry = Entry{at, known->workload->created, known->first_rv, key};
+    put({at, urgency_of(*known), known->workload->created, known->first_rv, key});
   else
-    entry = Entry{at, /*created=*/0, /*first_rv=*/0, key};
-  timers_.insert(entry);
+    put({at, most_urgent, /*created=*/0, /*first_rv=*/0, key});
+}
+
+void ReconcileQueue::add_first(const std::string& key) {
+  put({kube::MonoTime::min(), most_urgent, /*created=*/0, /*first_rv=*/0, key});
+}
+
+/// If the workload has an earlier entry, that one stays.
+void ReconcileQueue::put(Entry entry) {
+  const auto [stored, is_new] = by_key_.try_emplace(std::get<std::string>(entry));
+  if (!is_new) {
+    if (stored->second <= entry) return;
+    const bool was_timer = timers_.erase(stored->second) > 0;
+    if (!was_timer) dequeue(stored->second, /*is_taken=*/false);
+  }
+  stored->second = entry;
+  timers_.insert(std::move(entry));
 }
 
 std::optional<kube::MonoTime> ReconcileQueue::next_time() const {

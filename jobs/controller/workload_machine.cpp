@@ -131,6 +131,7 @@ bool WorkloadMachine::apply_back_off(const std::string& key, const KnownWorkload
     return false;
   }
   if (now.mono >= retry.not_before) return false;
+  if (is_refused) claims_.stand_aside(key);
   if (is_refused && known.workload) reporter_.annotate(*known.workload, failed->second.reason, now);
   due_.add(key, retry.not_before);
   return true;

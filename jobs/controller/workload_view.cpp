@@ -1,6 +1,7 @@
 #include "jobs/controller/workload_view.hpp"
 
 #include "core/model/acquisition_order.hpp"
+#include "jobs/claims/claim_step.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -401,6 +402,21 @@ Requirements WorkloadView::requirements_of(const Workload& workload) const {
     requirement.is_open = requirement.is_current() && has_opened;
   }
   return requirements;
+}
+
+std::optional<std::string> WorkloadView::unannounced_rival(const Workload& workload,
+                                                           const Requirements& requirements) const {
+  constexpr std::size_t max_rivals = 16;  // bounds the cost if many newer workloads wait for a later opening
+  for (const Requirement& requirement : requirements.all) {
+    for (const std::string& key : work_order_.newer_than(workload, requirement, max_rivals)) {
+      const auto* rival = find(key);
+      if (rival == nullptr || !rival->workload || !rival->workload->is_waiting()) continue;
+      if (waits_outside(rival->claims, requirements_of(*rival->workload))) continue;
+      if (std::ranges::contains(rival->claims, to_string(requirement), primitive_of)) break;
+      return key;
+    }
+  }
+  return std::nullopt;
 }
 
 std::size_t WorkloadView::claims_ahead(const ManagedClaim& claim, std::size_t limit) const {

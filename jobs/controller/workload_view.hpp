@@ -79,6 +79,10 @@ class WorkloadView {
   [[nodiscard]] std::vector<std::string> cycle_of(const Workload& workload) const;
   /// Returns the key of the workload with this name if it waits for other workloads, else an empty string.
   [[nodiscard]] std::string key_of_dependent(const kube::NamespacedName& name) const;
+  /// Returns the key of the newest workload that could supersede this one and does not wait for an opening, if the
+  /// primitive has no claim of that workload yet.
+  [[nodiscard]] std::optional<std::string> unannounced_rival(const Workload& workload,
+                                                             const Requirements& requirements) const;
   /// Counts the managed claims that are ahead of this claim in its primitive's queue, up to `limit`.
   [[nodiscard]] std::size_t claims_ahead(const ManagedClaim& claim, std::size_t limit) const;
   [[nodiscard]] PrimitiveKey primitive_key(const Workload& workload, const Requirement& requirement) const;

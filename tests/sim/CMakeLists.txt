@@ -48,7 +48,7 @@ target_link_libraries(sim_soak PRIVATE konductor_sim_needs konductor_warnings)
 konductor_test(NAME sim_checks LABEL sim SOURCES api_model_test.cpp oracle_test.cpp round_oracle_test.cpp LINK konductor_sim_world)
 konductor_test(NAME sim_stories LABEL sim
   SOURCES binding_test.cpp confirmation_test.cpp first_claims_test.cpp jobs_away_test.cpp lagging_leader_test.cpp
-    needs/needs_test.cpp pending/pending_test.cpp replacements_test.cpp shrink_test.cpp store_move_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
+    needs/needs_test.cpp needs/queue_test.cpp pending/pending_test.cpp replacements_test.cpp shrink_test.cpp store_move_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/kind_bench.cpp
   LINK konductor_sim_needs konductor_test_objects)
 konductor_test(NAME sim_seeds LABEL worlds SOURCES seeds_test.cpp LINK konductor_sim_needs)
 konductor_test(NAME sim_rounds LABEL worlds SOURCES gathering_test.cpp rounds_test.cpp LINK konductor_sim_kinds)

@@ -180,10 +180,8 @@ def test_a_rule_starts_pods_only_in_the_window_and_three_at_a_time(scene: Scene)
         scene.pods.waits(name, "rule nights: window nights: it is closed")
     assert not scene.claims("permits", "windowclaims")
     scene.command("open", "nights")
-    # All five request a permit at the same moment, so any three can be first. The others keep their order.
-    wait_for("three Pods start", lambda: sum(map(scene.pods.is_open, names)) >= 3)
-    first = [name for name in names if scene.pods.is_open(name)]
-    older, younger = (name for name in names if name not in first)
+    first, (older, younger) = names[:3], names[3:]
+    scene.pods.opens(*first)
     for name in (older, younger):
         scene.pods.waits(name, "semaphore q")
     scene.pods.end(first[0])
@@ -191,6 +189,38 @@ def test_a_rule_starts_pods_only_in_the_window_and_three_at_a_time(scene: Scene)
     scene.command("close", "nights")
     scene.pods.waits(younger, "window nights: it is closed")
     wait_for("only the running Pods have claims", lambda: scene.claims("permits") == sorted(f"pod/{name}" for name in (*first[1:], older)))
+
+
+@pytest.mark.parametrize("opens", ["window/w", "gate/g"])
+def test_the_first_permit_after_an_opening_goes_to_the_highest_priority(scene: Scene, opens: str) -> None:
+    api, ns = scene.world.api, scene.ns
+    scene.create(window("w", "Closed"))
+    api.create(ns, "gates", {"apiVersion": "sync.konductor.io/v1", "kind": "Gate", "metadata": {"name": "g"},
+                             "spec": {"conditions": [{"for": "window/w=Open"}]}})
+    api.create(ns, "semaphores", kinds.semaphore("q", 1))
+    needs, names = f"{opens}, semaphore/q", ["a", "b", "c"]
+    for name in names:
+        scene.submit(name, needs)
+    scene.submit_job("urgent", needs, priority="100")
+    for name in names:
+        scene.both_wait(name, opens.replace("/", " "))
+    scene.job_waits("urgent", opens.replace("/", " "))
+    scene.command("open", "w")
+    assert wait_for("the permit is granted", scene.pods.holders) == ["job/urgent"]
+
+
+def test_only_the_newest_job_runs_after_a_freeze(scene: Scene) -> None:
+    scene.create(window("w", "Closed"))
+    scene.pods.primitive(kinds.SEMAPHORE, "deploys", permits=5, perKey={"whenBusy": "KeepNewest"})
+    names = [f"commit-{number}" for number in range(4)]
+    for name in names:
+        scene.submit_job(name, "window/w, semaphore/deploys,key=main")
+        scene.job_waits(name, "window w: it is closed")
+    scene.command("open", "w")
+    for name in names[:-1]:
+        scene.jobs.until_event(name, "Superseded")
+    scene.jobs.pod(names[-1])
+    assert scene.jobs.running() == {names[-1]}
 
 
 def test_work_waits_for_two_windows_beside_other_kinds(scene: Scene) -> None:

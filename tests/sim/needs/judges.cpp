@@ -82,7 +82,6 @@ bool lost_a_need_at(const Cast& cast, const Work& work, WallTime time) {
           claim.pause > Duration{0} && claim.token > 0 && (claim.key.empty() || claim.key == use.key);
       if (pauses_it && std::chrono::abs(claim.granted - time) < moment) return true;
     }
-    if (object.sort == Sort::window) return object.timetable.is_closed(time + 2 * clock_error);
     return object.sort == Sort::market &&
            std::chrono::abs(into_minute(time) - seconds{object.seconds}) < 2 * clock_error;
   };

@@ -86,11 +86,8 @@ void note_grants(const Commit& commit, Object& object) {
 /// The programs of one world. It plays the users, the Job controller and the kubelet itself.
 class Play {
  public:
-  Play(std::uint64_t seed, Typo typo, bool has_windows)
-      : world_(seed),
-        cast_(seed % 20 == 19 ? draw_tenants(world_.rng()) : draw_cast(world_.rng())),
-        typo_(std::move(typo)) {
-    if (has_windows) add_windows(world_.rng(), world_.wall(), cast_);
+  Play(std::uint64_t seed, Typo typo, const std::function<Cast(World&)>& draw)
+      : world_(seed), cast_(draw(world_)), typo_(std::move(typo)) {
     for (Object& object : cast_.objects) create(object);
     serve_workloads(job_type(), "Job");
     serve_workloads(jobs::pod_type().resource, "Pod");
@@ -119,6 +116,8 @@ class Play {
     outcome_.faults = world_.harm();
     return outcome_;
   }
+
+  [[nodiscard]] const Cast& cast() const { return cast_; }
 
  private:
   void serve_workloads(const kube::Resource& resource, const std::string& kind) {
@@ -348,14 +347,29 @@ class Play {
   Outcome outcome_;
 };
 
+Cast draw_random(std::uint64_t seed, Rng& rng) {
+  return seed % 20 == 19 ? draw_tenants(rng) : draw_cast(rng);
+}
+
 }  // namespace
 
 Outcome play(std::uint64_t seed, bool with_writes, const Typo& typo) {
-  return Play(seed, typo, /*has_windows=*/false).run(with_writes);
+  return Play(seed, typo, [seed](World& world) { return draw_random(seed, world.rng()); }).run(with_writes);
 }
 
 Outcome play_with_windows(std::uint64_t seed, bool with_writes, const Typo& typo) {
-  return Play(seed, typo, /*has_windows=*/true).run(with_writes);
+  const auto draw = [seed](World& world) {
+    Cast cast = draw_random(seed, world.rng());
+    add_windows(world.rng(), world.wall(), cast);
+    return cast;
+  };
+  return Play(seed, typo, draw).run(with_writes);
+}
+
+Played play_cast(std::uint64_t seed, const std::function<Cast(WallTime)>& draw) {
+  Play play(seed, {}, [&draw](World& world) { return draw(world.wall()); });
+  Outcome outcome = play.run(/*with_writes=*/false);
+  return {std::move(outcome), play.cast()};
 }
 
 }  // namespace konductor::sim::needs

@@ -1,8 +1,10 @@
 #pragma once
 
+#include "tests/sim/needs/cast.hpp"
 #include "tests/sim/simulation.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 namespace konductor::sim::needs {
@@ -19,5 +21,12 @@ struct Typo {
 [[nodiscard]] Outcome play(std::uint64_t seed, bool with_writes = false, const Typo& typo = {});
 /// Like play(), but most of the work also needs Windows that open and close.
 [[nodiscard]] Outcome play_with_windows(std::uint64_t seed, bool with_writes = false, const Typo& typo = {});
+
+struct Played {
+  Outcome outcome;
+  Cast cast;  // with what became of each work
+};
+/// Like play(), but for a given cast. `draw` gets the time at which the world begins.
+[[nodiscard]] Played play_cast(std::uint64_t seed, const std::function<Cast(WallTime)>& draw);
 
 }  // namespace konductor::sim::needs

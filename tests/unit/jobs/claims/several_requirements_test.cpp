@@ -1,3 +1,4 @@
+#include "jobs/claims/blocked_locks.hpp"
 #include "jobs/claims/wait_queues.hpp"
 #include "jobs/controller/next_step.hpp"
 #include "tests/unit/jobs/job_bench.hpp"
@@ -27,13 +28,15 @@ std::string step_with(std::string_view phases, const jobs::StepContext& situatio
   const auto step = jobs::next_step(&job, claims, needs, situation);
   if (step.kind == jobs::Step::Kind::create_claim) return "ask " + step.requirement->primitive;
   if (step.kind == jobs::Step::Kind::give_back) return "give back " + step.claim->claim.metadata.uid;
+  if (step.kind == jobs::Step::Kind::remove) return "withdraw " + step.claim->claim.metadata.uid;
   return step.kind == jobs::Step::Kind::none ? "rest" : "other";
 }
 
 TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
   const jobs::StepContext waited{.has_waited = true};
   const jobs::StepContext insists{.insists = true, .has_waited = true};
-  const jobs::StepContext behind{.is_first = false};
+  const jobs::StepContext behind{.may_ask = false};
+  const jobs::StepContext misplaced{.may_ask = false, .is_misplaced = true};
   const std::vector<std::tuple<const char*, jobs::StepContext, const char*>> cases = {{"---", {}, "ask a"},
                                                                                       {"GP-", {}, "rest"},
                                                                                       {"GP-", waited, "give back a"},
@@ -45,7 +48,10 @@ TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
                                                                                       {"-GP", insists, "give back b"},
                                                                                       {"GX-", insists, "give back a"},
                                                                                       {"---", behind, "rest"},
-                                                                                      {"-G-", behind, "ask a"}};
+                                                                                      {"-G-", behind, "ask a"},
+                                                                                      {"P--", behind, "rest"},
+                                                                                      {"P--", misplaced, "withdraw a"},
+                                                                                      {"PG-", misplaced, "rest"}};
   for (const auto& [phases, situation, expected] : cases) EXPECT_EQ(step_with(phases, situation), expected) << phases;
 }
 
@@ -83,7 +89,7 @@ TEST(SeveralNeeds, are_given_back_only_while_the_turn_for_a_consumed_one_is_far)
   const jobs::StepContext brief{.has_waited = true};
   const jobs::StepContext far{.has_waited = true, .expects_long_wait = true, .is_throttled = true};
   const jobs::StepContext first{.is_throttled = true};
-  const jobs::StepContext second{.is_first = false, .is_throttled = true, .follows_throttled = true};
+  const jobs::StepContext second{.may_ask = false, .is_throttled = true, .follows_throttled = true};
   const jobs::StepContext newcomer{.has_waited = true, .expects_long_wait = true};
   jobs::StepContext insists = far;
   insists.insists_while_throttled = true;
@@ -113,29 +119,77 @@ TEST(SeveralNeeds, keep_no_grant_for_a_primitive_that_is_closed) {
   EXPECT_EQ(step_in("Pending"), jobs::Step::Kind::remove);
 }
 
-TEST(Lines, let_one_job_of_each_line_ask_by_priority_and_age) {
+using Keys = jobs::WaitQueues::Keys;
+
+jobs::Demand demand_in(const char* queue, std::int64_t priority, std::int64_t since) {
+  return {.queue = queue, .primitives = {}, .priority = priority, .since = since};
+}
+
+std::string askers_among(const jobs::WaitQueues& lines, std::string_view keys) {
+  return keys | std::views::filter([&](char key) { return lines.may_ask({key}); }) | std::ranges::to<std::string>();
+}
+
+TEST(Lines, let_the_first_job_of_each_line_ask_by_priority_and_age) {
   jobs::WaitQueues lines;
-  const auto demand = [](const char* line, std::int64_t priority, std::int64_t created) {
-    return jobs::Demand{.queue = line, .primitives = {}, .priority = priority, .created = created};
+  lines.put("z", demand_in("x", 0, 1));
+  lines.put("a", demand_in("x", 0, 2));
+  lines.put("o", demand_in("y", 0, 9));
+  EXPECT_EQ(lines.put("z", demand_in("x", 0, 1)), Keys{});
+  EXPECT_EQ(askers_among(lines, "zao"), "zo");
+  EXPECT_TRUE(lines.has_peers("a") && !lines.has_peers("o"));
+  EXPECT_EQ(lines.put("u", demand_in("x", 5, 7)), Keys{"z"});
+  EXPECT_EQ(askers_among(lines, "zau"), "u");
+  EXPECT_EQ(lines.put("u", std::nullopt), Keys{"z"});
+  lines.put("z", demand_in("y", 0, 1));
+  EXPECT_EQ(askers_among(lines, "zao"), "za");
+}
+
+TEST(Lines, widen_with_each_success_and_narrow_at_a_give_back) {
+  jobs::WaitQueues lines(/*first_width=*/2);
+  for (const char key : std::string_view("abcdefg")) lines.put({key}, demand_in("x", 0, key));
+  EXPECT_EQ(askers_among(lines, "abcdefg"), "ab");
+  EXPECT_EQ(lines.widen("a"), (Keys{"c", "d"}));
+  EXPECT_EQ(lines.bottleneck_of("g"), std::nullopt);
+  EXPECT_EQ(lines.narrow("c", "db"), (Keys{"d", "c"}));
+  EXPECT_EQ(askers_among(lines, "bcdefg"), "b");
+  EXPECT_EQ(lines.bottleneck_of("g"), "db");
+}
+
+TEST(Lines, let_the_oldest_job_ask_when_many_of_a_higher_priority_have_passed_it) {
+  jobs::WaitQueues lines;
+  lines.put("old", demand_in("x", 0, 1));
+  for (int number = 0; number < 100; ++number) lines.put(std::to_string(number), demand_in("x", 5, 2 + number));
+  for (int number = 0; number < jobs::WaitQueues::max_passed; ++number) {
+    EXPECT_FALSE(lines.may_ask("old"));
+    EXPECT_EQ(std::ranges::contains(lines.widen(std::to_string(number)), "old"), lines.may_ask("old"));
+  }
+  EXPECT_TRUE(lines.may_ask("old"));
+}
+
+TEST(BlockedLocks, show_the_first_waiter_that_is_ahead_and_has_waited_long_enough) {
+  const auto at = [](int second) { return kube::MonoTime{std::chrono::seconds{second}}; };
+  jobs::BlockedLocks locks;
+  locks.put({"db"}, {0, 10, "all", at(5)});
+  locks.put({"db", "k1"}, {0, 8, "one key", at(5)});
+  const auto ahead = [&](const jobs::BlockedLocks::Lock& lock, const jobs::BlockedLocks::Waiter& asker, int by) {
+    return locks.first_ahead(lock, asker, at(by)).value_or(jobs::BlockedLocks::Waiter{}).key;
   };
-  lines.put("z", demand("x", 0, 1));
-  lines.put("a", demand("x", 0, 1));
-  lines.put("other", demand("y", 0, 9));
-  EXPECT_EQ(lines.put("z", demand("x", 0, 1)), std::nullopt);
-  EXPECT_TRUE(lines.is_first("z") && lines.is_first("other") && !lines.is_first("a"));
-  lines.put("urgent", demand("x", 5, 7));
-  EXPECT_FALSE(lines.is_first("z"));
-  EXPECT_EQ(lines.put("urgent", std::nullopt), "z");
-  EXPECT_EQ(lines.put("z", demand("y", 0, 1)), "a");
-  EXPECT_EQ(lines.put("a", std::nullopt), std::nullopt);
+  EXPECT_EQ(ahead({"db", "k1"}, {0, 20, "new"}, 5), "one key");
+  EXPECT_EQ(ahead({"db", "k2"}, {0, 20, "new"}, 5), "all");
+  EXPECT_EQ(ahead({"db"}, {0, 20, "new"}, 4), "");
+  EXPECT_EQ(ahead({"db"}, {0, 9, "older"}, 5), "");
+  EXPECT_EQ(ahead({"db"}, {-1, 20, "urgent"}, 5), "");
+  EXPECT_EQ(ahead({"api"}, {0, 20, "new"}, 5), "");
+  locks.remove("all");
+  EXPECT_EQ(ahead({"db"}, {0, 20, "new"}, 5), "");
 }
 
 TEST(Lines, let_the_oldest_starved_job_insist_among_those_that_share_a_primitive) {
   jobs::WaitQueues lines;
-  lines.put("young", jobs::Demand{.queue = "1", .primitives = {"a", "b"}, .created = 3, .is_starved = true});
-  lines.put("old", jobs::Demand{.queue = "2", .primitives = {"b", "c"}, .created = 2, .is_starved = true});
-  lines.put("patient", jobs::Demand{.queue = "3", .primitives = {"a", "c"}, .created = 1});
-  lines.put("apart", jobs::Demand{.queue = "4", .primitives = {"d", "e"}, .created = 4, .is_starved = true});
+  lines.put("young", jobs::Demand{.queue = "1", .primitives = {"a", "b"}, .since = 3, .is_starved = true});
+  lines.put("old", jobs::Demand{.queue = "2", .primitives = {"b", "c"}, .since = 2, .is_starved = true});
+  lines.put("patient", jobs::Demand{.queue = "3", .primitives = {"a", "c"}, .since = 1});
+  lines.put("apart", jobs::Demand{.queue = "4", .primitives = {"d", "e"}, .since = 4, .is_starved = true});
   EXPECT_TRUE(lines.insists("old") && lines.insists("apart"));
   EXPECT_FALSE(lines.insists("young") || lines.insists("patient"));
   lines.put("old", std::nullopt);
