@@ -175,7 +175,7 @@ TEST(Participant, of_a_job_that_is_gone_is_not_known) {
     const json object = {{"metadata", {{"name", "train"}, {"uid", uid}}}, {"spec", {{"completions", 1}}}};
     return find_job_deletion(job, &object).value_or("");
   };
-  EXPECT_EQ(why("job-uid"), std::nullopt);
+  EXPECT_EQ(why("job-uid"), "");
   EXPECT_EQ(why("x"), "Job train was deleted, and a new one has its name");
   EXPECT_EQ(find_job_deletion(job, nullptr), "Job train was deleted before the operator could read it");
 }
