@@ -177,7 +177,7 @@ struct KindDeclaration {
   [[nodiscard]] bool offers_namespaces() const { return mode != Mode::observed && !own_namespaces; }
   /// Returns whether primitives have the host's spec.allowedNamespaces.
   [[nodiscard]] bool can_be_shared() const { return !own_namespaces; }
-  /// Returns whether primitives have the host's spec.fairness, which serves namespaces round-robin.
+  /// Returns whether primitives have the host's spec.fairness, by which namespaces take turns.
   [[nodiscard]] bool offers_fairness() const { return mode == Mode::granted && !own_fairness; }
   [[nodiscard]] bool scales() const { return !scale.spec.empty(); }
   /// Returns whether a grant uses its units up, as with a rate, instead of holding them until a release. Such a

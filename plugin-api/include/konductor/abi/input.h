@@ -29,7 +29,7 @@ enum {
 };
 
 /* GROWS. One claim. The host sorts claims by priority (highest first), age and name. If spec.fairness is "Namespace",
- * waiting claims of equal priority alternate by namespace, and are sorted by age within each. Waiting claims that have
+ * the namespace that holds the least is next among equal priorities, with its oldest claim. Waiting claims that have
  * expired, or that live with a Pod that has ended, are left out; a holder stays until its end is written. Last may come
  * holders whose objects the host lacks, unsorted, with `created` 0 and without fields. */
 typedef struct konductor_claim {
@@ -40,7 +40,7 @@ typedef struct konductor_claim {
   konductor_str holder; /* shown to people */
   int64_t units;        /* of the field that the kind names in `units_field`; 1 without such a field */
   int64_t priority;
-  int64_t created;  /* when the claim was requested; the host's order breaks ties */
+  int64_t created;  /* since when the claim's work waits; the host's order breaks ties */
   int64_t deadline; /* for a holder, the host's estimate of when its TTL is over; otherwise 0 */
   int64_t token;    /* fencing token; 0 while waiting */
   int32_t no_wait;  /* 1: the host denies it after this decide unless it is granted */
@@ -63,7 +63,7 @@ typedef struct konductor_claim {
   /* If this holder hands over: the name of the claim to follow it, or "*" for whichever is next. Since minor 1. */
   konductor_str successor;
   /* For spec.fairness "Namespace": the newest token that this primitive gave to the claim's namespace, or 0 if it gave
-   * none recently. The namespace with the lowest value is next. Since minor 2. */
+   * none recently. If namespaces hold the same, the lowest value is next. Since minor 2. */
   int64_t last_served;
   /* Since minor 3. The value that the claim was granted with. Absent while it waits, and for a holder whose claim was
    * deleted with its namespace. A kind that gives values must assume that such a holder has any of them. */
