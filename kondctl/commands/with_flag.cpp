@@ -124,7 +124,8 @@ Result<std::vector<const ActionOptions*>> in_acquisition_order(const ActionOptio
   std::vector<const ActionOptions*> result = {&run};
   for (const ActionOptions& other : run.with) result.push_back(&other);
   const auto rank = [&ns](const ActionOptions* claim) {
-    return core::acquisition_rank(*claim->kind, claim->name_ns.value_or(ns), claim->name);
+    // The rank refers to its arguments, and value_or() would return a temporary.
+    return core::acquisition_rank(*claim->kind, claim->name_ns ? *claim->name_ns : ns, claim->name);
   };
   const auto label = [](const ActionOptions* claim) { return claim->kind->display_name() + "/" + claim->name; };
   std::ranges::sort(result, {}, rank);

@@ -91,7 +91,7 @@ class World {
       for (const auto& field : all_fields)
         if (draw(2) == 0) wanted[name].insert(field);
       const std::vector<std::string> fields(wanted[name].begin(), wanted[name].end());
-      needs.push_back({name, "", "v1", "configmaps", "", name, "", fields, "", ""});
+      needs.push_back({name, "", "v1", "configmaps", "", name, "", fields});
     }
     // Who asks for other fields begins anew: nobody kept them of what went before.
     const auto& before = wants_[who];

@@ -28,7 +28,7 @@ Dependency one_object(const std::string& name) {
 }
 
 Dependency of_kind(const std::string& kind, const std::string& name) {
-  return {"id-" + name, "", "", "", "", name, "", {}, kind, ""};
+  return {"id-" + name, "", "", "", "", name, "", {}, kind};
 }
 
 Dependency selected() {

@@ -58,7 +58,7 @@ json door(const json& allowed, const char* phase = "Open") {
 }
 
 Dependency a_door() {
-  return {"id", api_group, api_version, "doors", "team-a", "door", "", {"status.phase"}, "", ""};
+  return {"id", api_group, api_version, "doors", "team-a", "door", "", {"status.phase"}};
 }
 
 /// A view of doors, which can be shared, for a decision on the primitive `mine`.
