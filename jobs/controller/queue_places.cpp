@@ -104,9 +104,10 @@ void QueuePlaces::follow_opening(const Asker& asker, StepContext& context) {
   context.announces_first = state.announces_first;
   if (!state.opening) return;
   if (!state.opening->opened_at) state.opening->opened_at = asker.now.mono;
-  const bool has_grant = std::ranges::any_of(asker.claims, &ManagedClaim::holds);
-  if (has_grant || asker.now.mono >= *state.opening->opened_at + crowd_time) return leave_opening(state);
-  if (awaited_claim(asker.claims) == nullptr) context.awaits_rival = awaits_newer_rival(asker);
+  if (asker.now.mono >= *state.opening->opened_at + crowd_time) return leave_opening(state);
+  const bool has_asked =
+      awaited_claim(asker.claims) != nullptr || std::ranges::any_of(asker.claims, &ManagedClaim::holds);
+  if (!has_asked) context.awaits_rival = awaits_newer_rival(asker);
 }
 
 void QueuePlaces::leave_opening(PerWorkload& state) {

@@ -38,7 +38,7 @@ class QueuePlaces {
   [[nodiscard]] ClaimPlace place_for(const Workload& workload, const Step& step, kube::WallTime now);
 
  private:
-  /// What is known of a workload that has waited for an opening, until its first grant, or shortly after the opening.
+  /// What is known of a workload that has waited for an opening, until shortly after the opening.
   struct Opening {
     std::vector<std::string> primitives = {};      // those that it will ask, as counted in `at_openings_`
     bool was_closed = false;                       // it has waited for a primitive that `closes`
