@@ -1113,7 +1113,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: lease
-    sync.konductor.io/plugin-version: "0.5.1"
+    sync.konductor.io/plugin-version: "0.5.2"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leases.sync.konductor.io
@@ -1248,7 +1248,7 @@ spec:
                 - message: "a selector needs from: Selector; add that, or remove the selector"
                   rule: "!has(self.selector) || (has(self.from) && self.from == 'Selector')"
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -1529,7 +1529,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: leases.sync.konductor.io
     sync.konductor.io/plugin: lease
-    sync.konductor.io/plugin-version: "0.5.1"
+    sync.konductor.io/plugin-version: "0.5.2"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leaserequests.sync.konductor.io
@@ -2008,7 +2008,7 @@ spec:
                 - message: "a selector needs from: Selector; add that, or remove the selector"
                   rule: "!has(self.selector) || (has(self.from) && self.from == 'Selector')"
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -2676,7 +2676,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.5.3"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: pools.sync.konductor.io
@@ -2798,7 +2798,7 @@ spec:
                 - message: "a selector needs from: Selector; add that, or remove the selector"
                   rule: "!has(self.selector) || (has(self.from) && self.from == 'Selector')"
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -3078,7 +3078,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: pools.sync.konductor.io
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.5.3"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: poolclaims.sync.konductor.io
@@ -3567,7 +3567,7 @@ spec:
                 - message: "a selector needs from: Selector; add that, or remove the selector"
                   rule: "!has(self.selector) || (has(self.from) && self.from == 'Selector')"
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -4303,7 +4303,7 @@ spec:
                 minimum: 1
                 type: integer
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -5048,7 +5048,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.6.3"
+    sync.konductor.io/plugin-version: "0.7.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5192,7 +5192,7 @@ spec:
                 - message: "a selector needs from: Selector; add that, or remove the selector"
                   rule: "!has(self.selector) || (has(self.from) && self.from == 'Selector')"
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -5213,7 +5213,7 @@ spec:
                 description: "perKey adds a separate limit for each key, such as a customer. Every new Permit must then have a key. Permits that were created before you set perKey count only against spec.permits. Default: the Semaphore does not use keys."
                 properties:
                   order:
-                    description: "order says which key is served next, among waiting Permits of the same priority. With Age, the key of the oldest Permit is next. With Turns, the key that was served least recently is next. Default: Age."
+                    description: "order says which key is served next, among waiting Permits of the same priority. With Age, the key of the oldest Permit is next. With Turns, the key that holds the fewest permits is next, and of such keys the key that was served least recently. A key that has waited 5 minutes without a grant counts as holding no permits. Default: Age."
                     enum:
                     - Age
                     - Turns
@@ -5531,7 +5531,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: semaphores.sync.konductor.io
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.6.3"
+    sync.konductor.io/plugin-version: "0.7.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
@@ -6038,7 +6038,7 @@ spec:
                 maxItems: 200
                 type: array
               fairness:
-                description: "fairness set to Namespace makes the operator serve the namespaces in round-robin order, among claims of the same priority. Default: the oldest claim is served first, whatever its namespace."
+                description: "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the namespace that holds the least is next, and of such namespaces the namespace that was served least recently. A namespace that has waited 5 minutes without a grant counts as holding nothing. Default: the oldest claim is served first, whatever its namespace."
                 enum:
                 - Namespace
                 maxLength: 16
@@ -9257,8 +9257,8 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased')"
-    name: lasts-until-released
+  - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased') || (object != null && object.metadata.?annotations[?'sync.konductor.io/waiting-since'].hasValue() && (oldObject == null || oldObject.metadata.?annotations[?'sync.konductor.io/waiting-since'] != object.metadata.?annotations[?'sync.konductor.io/waiting-since']))"
+    name: is-for-controllers
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}
@@ -9276,11 +9276,19 @@ spec:
       - "*"
       scope: "*"
   validations:
-  - expression: "variables.mayActForOthers || variables.isOperator || variables.isSystem"
+  - expression: "!variables.isUntilReleased || variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: only controllers may use the lifetime UntilReleased
     messageExpression: "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
+  - expression: "!variables.setsWaitingSince || variables.mayActForOthers || variables.isOperator || variables.isSystem"
+    message: only controllers may set the annotation sync.konductor.io/waiting-since
+    messageExpression: "'only controllers may set the annotation sync.konductor.io/waiting-since. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
+    reason: Forbidden
   variables:
+  - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased')"
+    name: isUntilReleased
+  - expression: "object != null && object.metadata.?annotations[?'sync.konductor.io/waiting-since'].hasValue() && (oldObject == null || oldObject.metadata.?annotations[?'sync.konductor.io/waiting-since'] != object.metadata.?annotations[?'sync.konductor.io/waiting-since'])"
+    name: setsWaitingSince
   - expression: "authorizer.requestResource.check('act-for-others').allowed()"
     name: mayActForOthers
   - expression: "authorizer.group(request.resource.group).resource(request.resource.resource).subresource('status').check('patch').allowed()"

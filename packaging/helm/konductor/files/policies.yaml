@@ -923,8 +923,8 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConditions:
-  - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased')"
-    name: lasts-until-released
+  - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased') || (object != null && object.metadata.?annotations[?'sync.konductor.io/waiting-since'].hasValue() && (oldObject == null || oldObject.metadata.?annotations[?'sync.konductor.io/waiting-since'] != object.metadata.?annotations[?'sync.konductor.io/waiting-since']))"
+    name: is-for-controllers
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector: {}
@@ -942,11 +942,19 @@ spec:
       - "*"
       scope: "*"
   validations:
-  - expression: "variables.mayActForOthers || variables.isOperator || variables.isSystem"
+  - expression: "!variables.isUntilReleased || variables.mayActForOthers || variables.isOperator || variables.isSystem"
     message: only controllers may use the lifetime UntilReleased
     messageExpression: "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
+  - expression: "!variables.setsWaitingSince || variables.mayActForOthers || variables.isOperator || variables.isSystem"
+    message: only controllers may set the annotation sync.konductor.io/waiting-since
+    messageExpression: "'only controllers may set the annotation sync.konductor.io/waiting-since. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
+    reason: Forbidden
   variables:
+  - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased')"
+    name: isUntilReleased
+  - expression: "object != null && object.metadata.?annotations[?'sync.konductor.io/waiting-since'].hasValue() && (oldObject == null || oldObject.metadata.?annotations[?'sync.konductor.io/waiting-since'] != object.metadata.?annotations[?'sync.konductor.io/waiting-since'])"
+    name: setsWaitingSince
   - expression: "authorizer.requestResource.check('act-for-others').allowed()"
     name: mayActForOthers
   - expression: "authorizer.group(request.resource.group).resource(request.resource.resource).subresource('status').check('patch').allowed()"
