@@ -73,7 +73,7 @@ chaos: build ## faults on a real API server for DURATION=30m (SEED=N: the same f
 
 bench: build ## figures against a floor of the same run (ONLY=scenario; DOCS=1 rewrites docs/reference/benchmarks.md)
 	@packaging/setup --cluster
-	@tests/run/bench $(if $(ONLY),--only '$(ONLY)') $(if $(DOCS),--docs)
+	@KONDUCTOR_BUILD=build tests/run/bench $(if $(ONLY),--only '$(ONLY)') $(if $(DOCS),--docs)
 
 # These come before the build, so that a machine which cannot make images or packages is refused at once.
 setup-image setup-package: setup-%:

@@ -25,6 +25,10 @@ DELAY_SECONDS = 0.02  # each way
 class DistantProxy(TcpProxy):
     """Delays as a network does: bytes do not wait for earlier ones, and TCP's handshake takes a round trip."""
 
+    def __init__(self, port: int, delay: float) -> None:
+        super().__init__(port)
+        self.delay = delay
+
     def _copy(self, source: socket.socket, target: socket.socket) -> None:
         def deliver(data: bytes, at: float) -> None:
             time.sleep(max(0, at - time.monotonic()))
@@ -34,7 +38,7 @@ class DistantProxy(TcpProxy):
             target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             ways = 3 if source.getsockname() == self.listener.getsockname() else 1
             while data := source.recv(65536):
-                wire.submit(deliver, data, time.monotonic() + ways * DELAY_SECONDS)
+                wire.submit(deliver, data, time.monotonic() + ways * self.delay)
                 ways = 1
         with contextlib.suppress(OSError):
             target.shutdown(socket.SHUT_RDWR)
@@ -43,7 +47,7 @@ class DistantProxy(TcpProxy):
 @scenario()
 def distance(rig: Rig) -> None:
     compare(rig, "near", rig.world.kubeconfig, blocks=3, rounds=18)
-    with contextlib.closing(DistantProxy(rig.world.api.host.port)) as proxy:
+    with contextlib.closing(DistantProxy(rig.world.api.host.port, DELAY_SECONDS)) as proxy:
         compare(rig, f"{DELAY_SECONDS * 1000:g} ms away", kubeconfig_for(rig.world, "default", proxy.url), blocks=1, rounds=10)
 
 

@@ -25,6 +25,8 @@ HEADLINES = {
     "grants with 1,000 waiting": ("grants while 1,000 claims wait", True),
     "50 × 1 s through 3, kondctl run": ("50 commands of one second run three at a time", False),
     "jobs: from the end of a Pod to the next Job's Pod, p50": ("a Job's Pod ends, and the next waiting Job gets its Pod", False),
+    "starts: api with keys + db / db": ("starts a second of gated Pods that need a tenant's limit and a scarce Semaphore, against that Semaphore alone", False),
+    "40 Jobs that all fit: two Semaphores / one": ("the time to start 40 Jobs that need two free Semaphores, against one", False),
     "barrier: 1,000 watchers, p50": ("a Barrier opens for 1,000 waiting clients", False),
     "election: leader killed, Lease, p50": ("a leader is killed, and the next one leads (TTL 15 s)", False),
     "300 pods gone at once: from the end of a pod to its claim free, at most":
@@ -43,8 +45,8 @@ WORDS_OF_MISSES = {
     "operator: CPU meanwhile": "the operator's CPU while 300 Pods are deleted at once",
 }
 
-# A figure of these tables is called "TABLE, COLUMN: ROW".
-PEER_TABLES = ("plain Pods", "parallel steps")
+# A figure of these tables is called "TABLE, COLUMN: ROW". The value is the scenario that measures the table.
+PEER_TABLES = {"plain Pods": "gated-peers", "parallel steps": "gated-peers", "tenants": "tenant-peers"}
 
 
 def markdown(head: str, rows: Iterable[Sequence[str]]) -> str:
@@ -117,7 +119,7 @@ def beside_peers(figures: Iterable[Figure], name: str) -> str:
             column, _, row = figure.what.removeprefix(f"{name}, ").partition(": ")
             rows.setdefault(row, {})[column] = with_range(figure)
     if not rows:
-        return "`make bench ONLY=gated-peers` measures this."
+        return f"`make bench ONLY={PEER_TABLES[name]}` measures this."
     columns = list(next(iter(rows.values())))
     return markdown(f"| | {' | '.join(columns)} |\n|---|{'---:|' * len(columns)}", ([row, *(cells[one] for one in columns)] for row, cells in rows.items()))
 

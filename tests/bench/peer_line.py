@@ -66,11 +66,11 @@ def has_succeeded(pod: Object) -> bool:
 
 
 class Kubelet(threading.Thread):
-    """Says that each Pod without a gate runs, and WORK seconds later that it has succeeded. Only the first `may_end` Pods end."""
+    """Says that each Pod without a gate runs, and `work` seconds later that it has succeeded. Only the first `may_end` Pods end."""
 
-    def __init__(self, world: World, ns: str, pods: History) -> None:
+    def __init__(self, world: World, ns: str, pods: History, work: float = WORK) -> None:
         super().__init__(daemon=True)
-        self.api, self.ns, self.pods = world.api, ns, pods
+        self.api, self.ns, self.pods, self.work = world.api, ns, pods, work
         self.may_end, self.is_over, self.most_at_once = 0, False, 0
 
     def run(self) -> None:
@@ -82,7 +82,7 @@ class Kubelet(threading.Thread):
                 read += 1
                 if has_no_gate(one) and name_of(one) not in started:
                     started.add(name_of(one))
-                    running.append((time.monotonic() + WORK, name_of(one)))
+                    running.append((time.monotonic() + self.work, name_of(one)))
                     self.most_at_once = max(self.most_at_once, len(running))
                     self.api.end_pod(self.ns, name_of(one), "Running")
             while running and ended < self.may_end and running[0][0] <= time.monotonic():

@@ -23,6 +23,7 @@ from rig import Rig
 # A figure is called "TABLE, COLUMN: ROW". document.py makes the tables of docs/reference/benchmarks.md from these names.
 SCENARIO = "gated-peers"
 HANDOFF = "from the end of a Pod until the next may start"
+TUNED_KUEUE: Object = {**peer_jobs.TUNED, "controller": {"groupKindConcurrency": {"Pod": 16, "Workload.kueue.x-k8s.io": 16}}}
 
 
 def handoff_figure(rig: Rig, what: str, waiting: Line, count: int) -> Figure:
@@ -47,8 +48,7 @@ def measure_kueue(rig: Rig, sizes: Sizes) -> None:
     def manifest(name: str) -> Object:
         return {**small_pod(name), "metadata": {"name": name, "labels": {on_host.QUEUE_LABEL: "team"}}}
 
-    tuned = {**peer_jobs.TUNED, "controller": {"groupKindConcurrency": {"Pod": 16, "Workload.kueue.x-k8s.io": 16}}}
-    for who, settings, queue in (("Kueue", {}, {}), ("Kueue, tuned", tuned, {"queueingStrategy": "StrictFIFO"})):
+    for who, settings, queue in (("Kueue", {}, {}), ("Kueue, tuned", TUNED_KUEUE, {"queueingStrategy": "StrictFIFO"})):
         contender = Contender("pods", "workloads", None, has_succeeded, manifest, functools.partial(on_host.quota, rig.world, **queue))
         with on_host.kueue(rig.world, **settings) as controller:
             measure_pods(rig, who, contender, [controller.pid], sizes)

@@ -4,6 +4,7 @@ from __future__ import annotations
 import peer_jobs
 import peer_locks
 import peer_pods
+import peer_tenants
 import peer_workflows
 from base import Failure
 from frameworks.programs import folder_of
@@ -31,3 +32,9 @@ def peers(rig: Rig) -> None:
 def gated_peers(rig: Rig) -> None:
     build_peers()
     peer_pods.compare(rig, Sizes(handoffs=2, short=6, waiting=rig.claims) if rig.claims else Sizes(handoffs=7, short=24, waiting=200))
+
+
+@scenario(cluster="own", by_default=False, needs_driver=False)
+def tenant_peers(rig: Rig) -> None:
+    folder_of("kueue")  # builds it now, and not beside a measurement
+    peer_tenants.compare(rig, rig.claims or 300)

@@ -5,6 +5,7 @@ import re
 import subprocess
 import tempfile
 import time
+from typing import Any
 
 from harness.world import NAMESPACE_NUMBERS, ROOT, World, create_all, wait_for
 from base import Failure
@@ -30,10 +31,10 @@ class Installation(World):
 class Rig:
     def __init__(self, driver, claims=None):
         self.driver = driver
-        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `window`, `gated*`, `rules`, `neighbours` and `peers`; None: as many as their limits are for
+        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `window`, `gated*`, `several-locks`, `rules`, `neighbours` and `*peers`; None: as many as their limits are for
         self.figures = []
         self.samples = {}  # name: blocks of milliseconds
-        self.world = None
+        self.world: Any = None  # an Installation while a cluster is up
         self.kubernetes = None
         self.used = []  # namespaces with something in them
 
@@ -74,6 +75,12 @@ class Rig:
         wanted = [f'resource="{plural}"' for plural in plurals] or [""]
         return sum(float(value) for labels, value in self.series("apiserver_request_total")
                    if re.search('verb="(POST|PUT|PATCH|APPLY|DELETE)', labels) and 'dry_run="All"' not in labels and any(one in labels for one in wanted))
+
+    def requests(self, *plurals: str) -> float:
+        """How many requests for these types the API server has answered, except watches: of all clients, also those that failed."""
+        wanted = [f'resource="{plural}"' for plural in plurals]
+        return sum(float(value) for labels, value in self.series("apiserver_request_total")
+                   if 'verb="WATCH"' not in labels and any(one in labels for one in wanted))
 
     def watches(self, *plurals):
         """How many the API server serves now, of objects of these types."""

@@ -25,6 +25,7 @@ import rules
 import scale
 import scraping
 import sdks
+import several_locks
 import starting
 import stopping
 import throughput
@@ -66,6 +67,7 @@ SCENARIOS = {
     "window": windows.window,
     "gated": gated.handoff,
     "gated-crowd": gated.crowd,
+    "several-locks": several_locks.several_locks,
     "finished": finished.finished,
     "hints": hints.hints,
     "rules": rules.rules,
@@ -74,6 +76,7 @@ SCENARIOS = {
     "scale": scale.scale,
     "peers": peers.peers,
     "gated-peers": peers.gated_peers,
+    "tenant-peers": peers.tenant_peers,
 }
 BY_DEFAULT = [name for name, scenario in SCENARIOS.items() if scenario.by_default]
 
@@ -123,4 +126,5 @@ def publish(measured: dict[str, list[Figure]], described: dict[str, str]) -> Non
 
 def write(rig, described):
     result = {"machine": described, "figures": [figure.as_json() for figure in rig.figures], "milliseconds": rig.samples}
+    (ROOT / "build").mkdir(exist_ok=True)
     (ROOT / "build/bench.json").write_text(json.dumps(result, indent=1) + "\n")

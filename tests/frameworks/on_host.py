@@ -133,13 +133,15 @@ def kueue(world: World, features: dict[str, bool] | None = None, **settings: Any
         yield running
 
 
-def quota(world: World, ns: str, pods: int, **spec: Any) -> None:
-    """The LocalQueue `team`, and a ClusterQueue for so many Pods that has the namespace's name."""
-    groups = [{"coveredResources": ["pods"], "flavors": [{"name": "any", "resources": [{"name": "pods", "nominalQuota": pods}]}]}]
-    world.api.request("POST", f"/apis/{KUEUE}/clusterqueues", {"apiVersion": KUEUE, "kind": "ClusterQueue", "metadata": {"name": ns},
+def quota(world: World, ns: str, pods: int, queue: str = "team", borrowing: int | None = None, **spec: Any) -> None:
+    """A LocalQueue, and its ClusterQueue for so many Pods. The ClusterQueue of `team` has the namespace's name."""
+    name = ns if queue == "team" else f"{ns}-{queue}"
+    resource = {"name": "pods", "nominalQuota": pods, **({} if borrowing is None else {"borrowingLimit": borrowing})}
+    groups = [{"coveredResources": ["pods"], "flavors": [{"name": "any", "resources": [resource]}]}]
+    world.api.request("POST", f"/apis/{KUEUE}/clusterqueues", {"apiVersion": KUEUE, "kind": "ClusterQueue", "metadata": {"name": name},
                                                                "spec": {"namespaceSelector": {}, "resourceGroups": groups, **spec}})
-    world.api.create(ns, "localqueues", {"apiVersion": KUEUE, "kind": "LocalQueue", "metadata": {"name": "team"}, "spec": {"clusterQueue": ns}})
-    wait_for("the LocalQueue is active", lambda: has_condition(world.api.get(ns, "localqueues", "team"), "Active"), PATIENCE)
+    world.api.create(ns, "localqueues", {"apiVersion": KUEUE, "kind": "LocalQueue", "metadata": {"name": queue}, "spec": {"clusterQueue": name}})
+    wait_for("the LocalQueue is active", lambda: has_condition(world.api.get(ns, "localqueues", queue), "Active"), PATIENCE)
 
 
 def has_condition(one: Object, name: str) -> bool:
