@@ -3,7 +3,6 @@
 #include "core/loader/memory_budget.hpp"
 #include "core/loader/memory_watch.hpp"
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -81,24 +80,13 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   ::_exit(1);
 }
 
-/// Returns false if `from` stays silent for `limit`. A signal neither ends nor prolongs the wait.
-bool await_input(int from, std::chrono::milliseconds limit) {
-  using std::chrono::milliseconds;
-  using std::chrono::steady_clock;
-  const auto deadline = steady_clock::now() + limit;
-  pollfd waiting{from, POLLIN, 0};
-  while (true) {
-    const auto remaining = std::max(std::chrono::ceil<milliseconds>(deadline - steady_clock::now()), milliseconds{0});
-    const int ready = ::poll(&waiting, 1, static_cast<int>(remaining.count()));
-    if (ready >= 0 || errno != EINTR) return ready > 0;
-  }
-}
-
-/// Returns everything that the child writes until it ends, or an empty string on timeout.
+/// Returns everything that the child writes until it ends, or an empty string on timeout. A signal restarts the
+/// timeout.
 std::string read_report(int from, std::chrono::milliseconds limit) {
   std::string text;
   std::array<char, 16384> buffer{};
-  while (await_input(from, limit)) {
+  pollfd waiting{from, POLLIN, 0};
+  while (TEMP_FAILURE_RETRY(::poll(&waiting, 1, static_cast<int>(limit.count()))) > 0) {
     const auto got = ::read(from, buffer.data(), buffer.size());
     if (got <= 0) return text;
     text.append(buffer.data(), static_cast<std::size_t>(got));
