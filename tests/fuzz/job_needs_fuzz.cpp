@@ -20,8 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   for (const char* key : jobs::input_annotations) {
     jobs::Workload job;
     job.annotations[key] = text;
-    const std::string mistake = jobs::wait_options_of(job).error;
-    fuzz::expect(mistake.empty() || mistake.contains(key), "an error names the annotation");
+    const auto mistake = jobs::wait_options_of(job).error;
+    fuzz::expect(!mistake || mistake->contains(key), "an error names the annotation");
   }
   if (const auto age = core::parse_work_age(text))
     fuzz::expect(age->created > 0 && age->sequence >= core::WorkAge::no_sequence, "an age is one that the ABI has");

@@ -14,8 +14,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   auto* schedule = std::get_if<window::Schedule>(&spec);
   if (schedule == nullptr) return 0;
   schedule->freeze = window::freeze_under(schedule->overridden, window::parse_state(lines.next()));
-  expect(window::parse_state(window::state_json(schedule->freeze)) == schedule->freeze,
-         "a state is read as it was written");
+  const bool differs = window::parse_state(window::state_json(schedule->freeze)) != schedule->freeze;
+  expect(!differs, "a state is read as it was written");
   if (!lines.done() && window::add_range(lines.rest().substr(0, window::max_range_bytes), schedule->open)) return 0;
   const window::Phase phase = window::phase_at(*schedule, now);
   if (!phase.until) return 0;
