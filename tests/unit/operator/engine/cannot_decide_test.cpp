@@ -20,8 +20,8 @@ using testing::HasSubstr;
 /// A widget whose decisions fail with `error`, and an API server that stores each write at once.
 struct FailingWidget {
   FailingWidget(std::optional<Errc> code, const json& widget, const std::vector<json>& tickets) : error(code) {
-    objects["PATCH widgets/w/status"] = widget;
-    for (const json& ticket : tickets) objects[write_of(ticket["metadata"]["name"])] = ticket;
+    objects["w"] = widget;
+    for (const json& ticket : tickets) objects[ticket["metadata"]["name"].get<std::string>()] = ticket;
     bench.start({.widgets = {widget}, .tickets = tickets, .namespaces = {"ns", "other"}});
   }
 
@@ -37,24 +37,23 @@ struct FailingWidget {
   void run(kube::Duration time) {
     for (const auto end = bench.now.mono + time; bench.now.mono < end;) {
       for (const auto& write : bench.work_within(end - bench.now.mono)) {
-        json& object = objects.at(about(write));
+        const std::string path = about(write).substr(0, about(write).rfind("/status"));
+        json& object = objects.at(path.substr(path.rfind('/') + 1));
         object = bench.store(write, object, ++rv);
         ASSERT_LT(rv, 200U) << "the writes do not stop";
       }
     }
   }
 
-  static std::string write_of(const std::string& ticket) { return "PATCH tickets/" + ticket + "/status"; }
-
   /// Returns a field of the ticket's condition Granted, or "" if it has none.
   [[nodiscard]] std::string shown(const std::string& ticket, const char* field = "reason") const {
-    const json& object = objects.at(write_of(ticket));
+    const json& object = objects.at(ticket);
     return object.contains("status") ? condition_of(object, "Granted").value(field, "") : "";
   }
 
   std::optional<Errc> error;
   KindBench bench{failing_kind()};
-  std::map<std::string, json> objects;
+  std::map<std::string, json> objects;  // by name
   std::uint64_t rv = 120;
 };
 
@@ -92,7 +91,7 @@ TEST(CannotDecide, is_replaced_by_the_next_decision) {
   ASSERT_EQ(world.shown("b"), "CannotDecide");
   world.error.reset();
   world.run(seconds{1});
-  EXPECT_EQ(world.objects.at(FailingWidget::write_of("a"))["status"]["phase"], "Granted");
+  EXPECT_EQ(world.objects.at("a")["status"]["phase"], "Granted");
   EXPECT_NE(world.shown("b"), "CannotDecide");
 }
 

@@ -176,6 +176,7 @@ TEST_F(KindMachineRecord, grants_nothing_where_the_server_prunes_the_ledger) {
   EXPECT_EQ(body(write)["status"]["conditions"][0]["reason"], "LedgerNotStored");
   bench.store(write, pruned, 121);
   bench.ticket(Ticket{.name = "b", .rv = 130}.object());
+  EXPECT_THAT(news(bench.work_within(seconds{1})), ElementsAre("a Pending CannotDecide", "b Pending CannotDecide"));
   for (int i = 0; i < 5; ++i) {
     const auto again = bench.only_within(seconds{10});
     ASSERT_EQ(about(again), "PATCH widgets/w/status") << i;

@@ -403,6 +403,9 @@ TEST(KindMachineLedger, that_was_not_stored_is_tried_again_until_the_server_keep
   const auto complaint = bench.only();
   EXPECT_EQ(body(complaint)["status"]["conditions"][0]["reason"], "LedgerNotStored");
   pruned = bench.store(complaint, pruned, 121);
+  const auto told = bench.only_within(seconds{1});
+  EXPECT_EQ(news(told), "a Pending CannotDecide");
+  bench.store(told, Ticket{}.object(), 122);
   const auto again = bench.work_within(seconds{10});
   ASSERT_THAT(about(again), Contains("PATCH widgets/w/status"));
   for (const auto& out : again) {

@@ -137,6 +137,9 @@ TEST(KindMachineLedger, that_cannot_be_read_is_shown_and_left_alone) {
   EXPECT_EQ(body(write)["status"]["conditions"][0]["reason"], "LedgerUnreadable");
   EXPECT_EQ(body(write)["status"]["conditions"][0]["status"], "False");
   bench.store(write, w, 120);
+  const auto told = bench.only_within(seconds{1});
+  EXPECT_EQ(news(told), "a Pending CannotDecide");
+  bench.store(told, Ticket{}.object(), 122);
   EXPECT_THAT(bench.work_within(minutes{9}), IsEmpty());
 }
 
