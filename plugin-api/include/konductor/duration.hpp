@@ -46,6 +46,7 @@ inline std::string_view take_digits(std::string_view& text) noexcept {
 /// Removes the unit from the start of `text`, and returns it. Returns null if there is none.
 inline const DurationUnit* take_unit(std::string_view& text) noexcept {
   for (const DurationUnit& unit : duration_units) {
+    // NOLINTNEXTLINE(modernize-use-starts-ends-with): C++17
     if (text.substr(0, unit.name.size()) != unit.name) continue;
     text.remove_prefix(unit.name.size());
     return &unit;

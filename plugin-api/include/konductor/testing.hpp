@@ -123,6 +123,7 @@ inline std::vector<const TestClaim*> World::in_order() const {
   for (const TestClaim& test_claim : claims_) {
     if (test_claim.state != KONDUCTOR_ENDED || kind_->mode == KONDUCTOR_MODE_COUNTED) order.push_back(&test_claim);
   }
+  // NOLINTNEXTLINE(modernize-use-ranges): C++17
   std::stable_sort(order.begin(), order.end(), [](const TestClaim* lhs, const TestClaim* rhs) {
     if (lhs->is_known != rhs->is_known) return lhs->is_known;
     if (lhs->priority != rhs->priority) return lhs->priority > rhs->priority;
@@ -173,6 +174,7 @@ inline Decision World::decide() const {
 inline Description World::described(std::string_view value, bool has_claims) const {
   detail::FactsRecorder recorder{{}, now, {}};
   if (has_claims) recorder.claims = in_order();
+  // NOLINTNEXTLINE(modernize-use-ranges): C++17
   std::stable_partition(recorder.claims.begin(), recorder.claims.end(),
                         [](auto* test_claim) { return test_claim->holds(); });
   const konductor_facts_sink sink = recorder.sink();

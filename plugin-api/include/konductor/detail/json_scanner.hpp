@@ -68,6 +68,7 @@ class JsonScanner {
   bool escape(std::string& decoded);
   bool hex(std::uint32_t& unit);
   bool word(std::string_view expected) {
+    // NOLINTNEXTLINE(modernize-use-starts-ends-with): C++17
     if (rest_.substr(0, expected.size()) != expected) return false;
     rest_.remove_prefix(expected.size());
     return true;
