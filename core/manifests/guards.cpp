@@ -222,14 +222,20 @@ std::string sets_waiting_since() {
       cel_text(waiting_since_annotation));
 }
 
-/// With an earlier time, a claim would overtake the claims of all other users.
+/// CEL: the claim is for a primitive in another namespace.
+constexpr const char* crosses_namespaces = "object.?spec[?'namespace'].orValue(request.namespace) != request.namespace";
+
+/// With an earlier time, a claim would overtake the claims of all other users. The role `edit` may act for others in
+/// its own namespace, so for a primitive of another namespace the permission must hold in all namespaces.
 json no_forged_seniority() {
-  auto rule = validation(std::string("!variables.setsWaitingSince || ") + is_privileged,
+  auto rule = validation(fmt::format("!variables.setsWaitingSince || ({} ? variables.mayActEverywhere : "
+                                     "variables.mayActForOthers) || variables.isOperator || variables.isSystem",
+                                     crosses_namespaces),
                          fmt::format("only controllers may set the annotation {}", waiting_since_annotation));
   rule["messageExpression"] = fmt::format(
       "'only controllers may set the annotation {}. User ' + request.userInfo.username + ' lacks the permission "
-      "act-for-others on ' + request.resource.resource",
-      waiting_since_annotation);
+      "act-for-others on ' + request.resource.resource + ({} ? ' in all namespaces' : '')",
+      waiting_since_annotation, crosses_namespaces);
   return rule;
 }
 
@@ -246,8 +252,12 @@ std::vector<json> until_released_guard(const GuardedTypes& types) {
       "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. "
       "User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource";
   const std::string is_guarded = fmt::format("{} || ({})", is_until_released, sets_waiting_since());
-  json variables =
-      json::array({named("isUntilReleased", is_until_released), named("setsWaitingSince", sets_waiting_since())});
+  json variables = json::array(
+      {named("isUntilReleased", is_until_released), named("setsWaitingSince", sets_waiting_since()),
+       named("mayActEverywhere",
+             fmt::format(
+                 "authorizer.group(request.resource.group).resource(request.resource.resource).check('{}').allowed()",
+                 act_for_others))});
   return with_binding(until_released_policy,
                       {{"failurePolicy", "Fail"},
                        {"matchConstraints", matches(types, {"CREATE", "UPDATE", "DELETE"})},

@@ -33,10 +33,8 @@ class BlockedLocks {
   void put(const Lock& lock, const Waiter& waiter);
   void remove(const std::string& key);
 
-  /// Returns the first workload that waits for what `lock` needs, if it goes before `asker`, and has been waiting since
-  /// `acknowledged_by` or earlier.
-  [[nodiscard]] std::optional<Waiter> first_ahead(const Lock& lock, const Waiter& asker,
-                                                  kube::MonoTime acknowledged_by) const;
+  /// Returns the first workload that waits for what `lock` needs, if it has been waiting since `acknowledged_by`.
+  [[nodiscard]] std::optional<Waiter> first_waiter(const Lock& lock, kube::MonoTime acknowledged_by) const;
 
  private:
   using Waits = std::set<std::pair<Lock, Waiter>>;

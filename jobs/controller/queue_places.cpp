@@ -56,8 +56,10 @@ void QueuePlaces::update(const std::string& key, const KnownWorkload& known, con
     blocked_.remove(key);
   }
   // The workload need not find out for itself what a workload ahead of it has found out.
-  if (awaited != nullptr && held_grant(known.claims) != nullptr && first_ahead(asker, *awaited))
-    context.has_waited = true;
+  if (awaited != nullptr && held_grant(known.claims) != nullptr) {
+    const auto first = first_waiter(asker, *awaited);
+    if (first && *first < asker.waiter) context.has_waited = true;
+  }
 
   follow_opening(asker, context);
   join_throttled(asker, wait.for_consumed, context);
@@ -74,15 +76,16 @@ kube::WallTime QueuePlaces::tick(kube::WallTime now) {
 
 /// A workload waits since its creation, so every leader finds the same second. A second run waits from now on.
 kube::WallTime QueuePlaces::begin_wait(const Workload& workload, const Claims& claims, kube::WallTime now) {
+  const kube::WallTime created{kube::Duration{workload.created}};
+  // An administrator of the namespace can edit its claims, and must not gain an earlier place elsewhere by that.
   for (const auto& managed : claims)
     if (managed.claim.spec.head_start > 0 && !was_started_with(workload, managed))
-      return kube::WallTime{kube::Duration{managed.claim.queued_at()}};
+      return std::max(created, kube::WallTime{kube::Duration{managed.claim.queued_at()}});
   const bool has_run = workload.has_annotation(started_annotation) && !workload.has_annotation(waiting_annotation);
   if (workload.was_started || has_run) return tick(now);
   // The workloads of one second come here in the order of their creation. If that second is over, they share its last
   // tenth in that order.
   constexpr std::uint64_t tenth = 100'000;
-  const kube::WallTime created{kube::Duration{workload.created}};
   const kube::Duration in_tenth{static_cast<std::int64_t>(waits_begun_++ % tenth)};
   return std::clamp(tick(now), created, created + 900ms + in_tenth);
 }
@@ -173,27 +176,30 @@ void QueuePlaces::join_queue(const Asker& asker, StepContext& context) {
 
 /// A lock that the workload takes before it has to wait is idle, and must be given back. So the workload asks first
 /// where it is most likely to wait:
-/// 1. For a key that other workloads have too. Only that key's work suffers if this permit is idle.
-/// 2. Where the most senior workload waits, because that one has come furthest.
+/// 1. For a key that other workloads have too. Only that key's work suffers if this grant is idle.
+/// 2. Where the first of the workloads ahead of it waits, because that one has come furthest.
+/// 3. Where its queue last had to wait, or else where workloads behind it wait. These would get the lock first if it
+///    had no claim there.
 const Requirement* QueuePlaces::first_choice(const Asker& asker) const {
   const Requirement* choice = nullptr;
-  std::optional<BlockedLocks::Waiter> most_senior;
+  const auto bottleneck = queues_.bottleneck_of(asker.waiter.key);
+  std::optional<BlockedLocks::Waiter> first;
   for (const Requirement& requirement : asker.requirements.all) {
     if (!requirement.is_held() || is_met(requirement, asker.claims)) continue;
     if (requirement.kind->holders_report) return nullptr;  // it may say that the work needs no lock at all
-    const bool has_identity = requirement.fields.contains(requirement.kind->identity_field);
-    if (has_identity && queues_.has_peers(asker.waiter.key)) return &requirement;
-    const auto ahead = first_ahead(asker, requirement);
-    if (!ahead || (most_senior && *most_senior <= *ahead)) continue;
-    most_senior = ahead;
+    const auto lock = lock_of(asker.workload, requirement);
+    if (lock.identity && queues_.has_peers(asker.waiter.key)) return &requirement;
+    auto waiter = first_waiter(asker, requirement);
+    if (lock.primitive == bottleneck) waiter = std::min(waiter.value_or(asker.waiter), asker.waiter);
+    if (!waiter || (first && *first <= *waiter)) continue;
+    first = waiter;
     choice = &requirement;
   }
   return choice;
 }
 
-std::optional<BlockedLocks::Waiter> QueuePlaces::first_ahead(const Asker& asker, const Requirement& lock) const {
-  return blocked_.first_ahead(lock_of(asker.workload, lock), asker.waiter,
-                              asker.now.mono - parts_.settings.give_back_after);
+std::optional<BlockedLocks::Waiter> QueuePlaces::first_waiter(const Asker& asker, const Requirement& lock) const {
+  return blocked_.first_waiter(lock_of(asker.workload, lock), asker.now.mono - parts_.settings.give_back_after);
 }
 
 ClaimPlace QueuePlaces::place_for(const Workload& workload, const Step& step, kube::WallTime now) {

@@ -67,7 +67,7 @@ class QueuePlaces {
   void join_throttled(const Asker& asker, kube::Duration consumed_wait, StepContext& context);
   void join_queue(const Asker& asker, StepContext& context);
   [[nodiscard]] const Requirement* first_choice(const Asker& asker) const;
-  [[nodiscard]] std::optional<BlockedLocks::Waiter> first_ahead(const Asker& asker, const Requirement& lock) const;
+  [[nodiscard]] std::optional<BlockedLocks::Waiter> first_waiter(const Asker& asker, const Requirement& lock) const;
   void wake(const WaitQueues::Keys& keys);
 
   /// A new queue lets many ask, so that the operator orders them if all goes well, but not thousands.

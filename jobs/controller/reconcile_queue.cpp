@@ -12,12 +12,12 @@ namespace konductor::jobs {
 
 namespace {
 
-constexpr std::int64_t most_urgent = std::numeric_limits<std::int64_t>::min();
+constexpr std::int64_t first_rank = std::numeric_limits<std::int64_t>::min();
 
-std::int64_t urgency_of(const KnownWorkload& known) {
-  if (!known.workload->is_waiting() || std::ranges::any_of(known.claims, &ManagedClaim::holds)) return most_urgent;
+std::int64_t rank_in_queue(const KnownWorkload& known) {
+  if (!known.workload->is_waiting() || std::ranges::any_of(known.claims, &ManagedClaim::holds)) return first_rank;
   const auto priority = parse_integer(known.workload->annotation(priority_annotation)).value_or(0);
-  return -std::max(priority, most_urgent + 1);
+  return -std::max(priority, first_rank + 1);
 }
 
 }  // namespace
@@ -25,13 +25,13 @@ std::int64_t urgency_of(const KnownWorkload& known) {
 void ReconcileQueue::add(const std::string& key, kube::MonoTime at) {
   const auto* known = view_.find(key);
   if (known != nullptr && known->workload)
-    put({at, urgency_of(*known), known->workload->created, known->first_rv, key});
+    put({at, rank_in_queue(*known), known->workload->created, known->first_rv, key});
   else
-    put({at, most_urgent, /*created=*/0, /*first_rv=*/0, key});
+    put({at, first_rank, /*created=*/0, /*first_rv=*/0, key});
 }
 
 void ReconcileQueue::add_first(const std::string& key) {
-  put({kube::MonoTime::min(), most_urgent, /*created=*/0, /*first_rv=*/0, key});
+  put({kube::MonoTime::min(), first_rank, /*created=*/0, /*first_rv=*/0, key});
 }
 
 /// If the workload has an earlier entry, that one stays.

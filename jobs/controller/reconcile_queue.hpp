@@ -34,7 +34,7 @@ class ReconcileQueue {
   std::optional<std::string> take(kube::MonoTime now);
 
  private:
-  /// The due time; then the workload's urgency (lowest first), creation time and first resourceVersion; then its key.
+  /// The due time; then the workload's rank (lowest first), creation time and first resourceVersion; then its key.
   using Entry = std::tuple<kube::MonoTime, std::int64_t, std::int64_t, std::uint64_t, std::string>;
   struct Queue {               // the due workloads of one namespace
     std::uint64_t round = 0;   // the queue with the lowest round is served first

@@ -65,7 +65,7 @@ GrantedPolicy::GrantedPolicy(const Uses& uses)
 
 bool GrantedPolicy::prepare(Entry& entry, core::KnownClaim& known, kube::Now /*now*/) {
   binder_.add(entry, known.claim);
-  if (OpeningCollection::is_arrival(known.claim)) collections_[entry].add(known.notes.first_seen);
+  if (OpeningCollection::begins_to_wait(known.claim)) collections_[entry].add(known.notes.first_seen);
   return true;
 }
 

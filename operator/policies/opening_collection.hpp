@@ -12,11 +12,11 @@ namespace konductor::engine {
 /// at the latest after 2 s. It delays only claims with the annotation, so a tenant cannot use it to delay other claims.
 class OpeningCollection {
  public:
-  /// Returns whether the claim counts as an arrival. A claim with a status has reached an operator before, so a restart
-  /// does not collect it again.
-  [[nodiscard]] static bool is_arrival(const core::Claim& claim);
+  /// Returns whether the claim is new, and follows an opening. A claim with a status has reached an operator before, so
+  /// a restart does not collect it again.
+  [[nodiscard]] static bool begins_to_wait(const core::Claim& claim);
 
-  /// An arrival may be added more than once.
+  /// A claim may be added more than once.
   void add(kube::MonoTime first_seen);
   /// Returns when the collection ends, or nullopt if none is in progress.
   [[nodiscard]] std::optional<kube::MonoTime> active_until(kube::MonoTime now) const;
@@ -24,11 +24,11 @@ class OpeningCollection {
   [[nodiscard]] bool hides(const core::KnownClaim& known, kube::MonoTime now) const;
 
  private:
-  struct Arrivals {
+  struct Span {
     kube::MonoTime first;
     kube::MonoTime last;
   };
-  std::optional<Arrivals> arrivals_;  // of the latest collection
+  std::optional<Span> span_;  // of the latest collection
 };
 
 }  // namespace konductor::engine

@@ -201,7 +201,7 @@ own policies:
   does: These policies are called the [guards](../operate.md#guards). They keep a Pod or user from creating, changing or deleting the claim of another Pod or user, and they let only the operator write a `status`. With `guards=warn` they only warn.
   down: They refuse the same requests.
 - names: konductor-kept-claims
-  does: "A claim with `lifetime: UntilReleased` never expires, so it is meant for controllers. The policy refuses to create, change or delete such a claim, unless the user has the verb `act-for-others`, or is the operator or a cluster administrator. Only the same users may add or change the annotation `sync.konductor.io/waiting-since`, which moves a claim ahead in its queue."
+  does: "A claim with `lifetime: UntilReleased` never expires, so it is meant for controllers. The policy refuses to create, change or delete such a claim, unless the user has the verb `act-for-others`, or is the operator or a cluster administrator. Only the same users may add or change the annotation `sync.konductor.io/waiting-since`, which moves a claim ahead in its queue. For a primitive of another namespace, they need the verb in all namespaces."
   down: It refuses the same requests.
 - names: konductor-held-claims\.\w+
   does: It [keeps the garbage collector from deleting a claim](../internals/design.md#the-garbage-collector-and-held-claims) that a terminating Pod still holds. Otherwise the next holder could start while that Pod still works.

@@ -65,7 +65,7 @@ bool apply_suffix(std::string_view suffix, Quantity& number) {
     return true;
   }
   if (!take('e', suffix) && !take('E', suffix)) return false;
-  take('+', suffix);
+  if (take('+', suffix) && suffix.starts_with('-')) return false;
   std::int32_t exponent = 0;
   const auto [end, error] = std::from_chars(suffix.data(), suffix.data() + suffix.size(), exponent);
   number.exponent += exponent;

@@ -66,6 +66,11 @@ def test_only_controllers_set_seniority_even_without_the_guards(world: World, ns
             claim["metadata"]["annotations"] = {"sync.konductor.io/after-opening": "true"} | ({WAITING_SINCE: "2020-01-01T00:00:00Z"} if is_senior else {})
             seen = cast.create(who, kind, claim) if what == "create" else cast.change(who, what, kind, claim)
             assert seen == wanted, f"{kind.claim_kind}, {who}, {what}, {is_senior}: {seen}"
+    for home, wanted in ((ns, OK), ("shared", REFUSED)):
+        claim = cast.claim(SEMAPHORE)
+        claim["spec"]["namespace"] = home
+        claim["metadata"]["annotations"] = {WAITING_SINCE: "2020-01-01T00:00:00Z"}
+        assert cast.create("developer", SEMAPHORE, claim) == wanted, home
 
 
 def test_a_name_with_the_uid_of_a_pod_is_that_pods_alone(world: World) -> None:

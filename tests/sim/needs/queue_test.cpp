@@ -119,6 +119,19 @@ TEST(OneQueue, the_first_permits_after_an_opening_go_by_priority_and_age) {
   }
 }
 
+TEST(OneQueue, urgent_jobs_with_two_locks_stay_ahead_of_jobs_with_one) {
+  const auto draw = [](WallTime) {
+    Cast cast{{{Sort::lease, "a"}, {Sort::semaphore, "z", 1}}, /*works=*/{}};
+    add_work(cast, As::job, {{1}}, 0s, 10s);
+    for (int number = 0; number < 3; ++number)
+      add_work(cast, As::job, {{0}, {1}}, 1s + number * 100ms, 3s).priority = 100;
+    for (int number = 0; number < 2; ++number) add_work(cast, As::job, {{1}}, 2s + number * 100ms, 3s);
+    return cast;
+  };
+  EXPECT_EQ(order_of_starts(play_without_violation(draw).cast),
+            (std::vector<std::string>{"w1", "w2", "w3", "w4", "w5", "w6"}));
+}
+
 TEST(OneQueue, only_the_newest_work_runs_after_a_freeze) {
   // The claims of 40 Jobs do not all come at once.
   for (const auto& [as, works] : {std::pair(As::job, 4), std::pair(As::command, 4), std::pair(As::job, 40)}) {

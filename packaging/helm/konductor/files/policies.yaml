@@ -946,15 +946,17 @@ spec:
     message: only controllers may use the lifetime UntilReleased
     messageExpression: "'only controllers may create, change or delete a ' + request.kind.kind + ' with the lifetime UntilReleased. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
     reason: Forbidden
-  - expression: "!variables.setsWaitingSince || variables.mayActForOthers || variables.isOperator || variables.isSystem"
+  - expression: "!variables.setsWaitingSince || (object.?spec[?'namespace'].orValue(request.namespace) != request.namespace ? variables.mayActEverywhere : variables.mayActForOthers) || variables.isOperator || variables.isSystem"
     message: only controllers may set the annotation sync.konductor.io/waiting-since
-    messageExpression: "'only controllers may set the annotation sync.konductor.io/waiting-since. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource"
+    messageExpression: "'only controllers may set the annotation sync.konductor.io/waiting-since. User ' + request.userInfo.username + ' lacks the permission act-for-others on ' + request.resource.resource + (object.?spec[?'namespace'].orValue(request.namespace) != request.namespace ? ' in all namespaces' : '')"
     reason: Forbidden
   variables:
   - expression: "[object, oldObject].exists(o, o != null && o.?spec.?lifetime.orValue('') == 'UntilReleased')"
     name: isUntilReleased
   - expression: "object != null && object.metadata.?annotations[?'sync.konductor.io/waiting-since'].hasValue() && (oldObject == null || oldObject.metadata.?annotations[?'sync.konductor.io/waiting-since'] != object.metadata.?annotations[?'sync.konductor.io/waiting-since'])"
     name: setsWaitingSince
+  - expression: "authorizer.group(request.resource.group).resource(request.resource.resource).check('act-for-others').allowed()"
+    name: mayActEverywhere
   - expression: "authorizer.requestResource.check('act-for-others').allowed()"
     name: mayActForOthers
   - expression: "authorizer.group(request.resource.group).resource(request.resource.resource).subresource('status').check('patch').allowed()"

@@ -166,22 +166,23 @@ TEST(Lines, let_the_oldest_job_ask_when_many_of_a_higher_priority_have_passed_it
   EXPECT_TRUE(lines.may_ask("old"));
 }
 
-TEST(BlockedLocks, show_the_first_waiter_that_is_ahead_and_has_waited_long_enough) {
+TEST(BlockedLocks, show_the_first_waiter_that_has_waited_long_enough) {
   const auto at = [](int second) { return kube::MonoTime{std::chrono::seconds{second}}; };
   jobs::BlockedLocks locks;
   locks.put({"db"}, {0, 10, "all", at(5)});
   locks.put({"db", "k1"}, {0, 8, "one key", at(5)});
-  const auto ahead = [&](const jobs::BlockedLocks::Lock& lock, const jobs::BlockedLocks::Waiter& asker, int by) {
-    return locks.first_ahead(lock, asker, at(by)).value_or(jobs::BlockedLocks::Waiter{}).key;
+  const auto first = [&](const jobs::BlockedLocks::Lock& lock, int by) {
+    return locks.first_waiter(lock, at(by)).value_or(jobs::BlockedLocks::Waiter{}).key;
   };
-  EXPECT_EQ(ahead({"db", "k1"}, {0, 20, "new"}, 5), "one key");
-  EXPECT_EQ(ahead({"db", "k2"}, {0, 20, "new"}, 5), "all");
-  EXPECT_EQ(ahead({"db"}, {0, 20, "new"}, 4), "");
-  EXPECT_EQ(ahead({"db"}, {0, 9, "older"}, 5), "");
-  EXPECT_EQ(ahead({"db"}, {-1, 20, "urgent"}, 5), "");
-  EXPECT_EQ(ahead({"api"}, {0, 20, "new"}, 5), "");
+  EXPECT_EQ(first({"db", "k1"}, 5), "one key");
+  EXPECT_EQ(first({"db", "k2"}, 5), "all");
+  EXPECT_EQ(first({"db"}, 4), "");
+  EXPECT_EQ(first({"api"}, 5), "");
+  locks.put({"db"}, {-1, 20, "urgent", at(5)});
+  EXPECT_EQ(first({"db", "k1"}, 5), "urgent");
+  locks.remove("urgent");
   locks.remove("all");
-  EXPECT_EQ(ahead({"db"}, {0, 20, "new"}, 5), "");
+  EXPECT_EQ(first({"db"}, 5), "");
 }
 
 TEST(Lines, let_the_oldest_starved_job_insist_among_those_that_share_a_primitive) {

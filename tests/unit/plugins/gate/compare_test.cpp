@@ -73,6 +73,7 @@ TEST(GateCompare, takes_a_number_by_its_size) {
 
 TEST(GateCompare, says_if_values_have_no_order) {
   EXPECT_EQ(compare({"many"}, ">", "9"), Comparison::has_no_order);
+  EXPECT_EQ(compare({"1e+-5"}, ">", "9"), Comparison::has_no_order);
   EXPECT_EQ(compare({"1"}, ">", "9"), Comparison::fails);
 }
 
