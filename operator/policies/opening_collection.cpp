@@ -35,7 +35,8 @@ std::optional<kube::MonoTime> OpeningCollection::active_until(kube::MonoTime now
 
 bool OpeningCollection::hides(const core::KnownClaim& known, kube::MonoTime now) const {
   const core::Claim& claim = known.claim;
-  if (!waits_after_opening(claim) || claim.spec.intent != core::Intent::acquire || !claim.spec.wait) return false;
+  if (!waits_after_opening(claim) || claim.spec.intent == core::Intent::announce || !claim.spec.wait) return false;
+  if (claim.status.is_reserved) return false;  // another claim would get its units
   return span_ && known.notes.first_seen >= span_->first && active_until(now);
 }
 

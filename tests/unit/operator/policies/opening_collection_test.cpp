@@ -63,7 +63,7 @@ TEST(OpeningCollection, hides_only_waiting_requests_with_the_annotation) {
       [](core::Claim& claim) { claim.spec.is_after_opening = false; },
       [](core::Claim& claim) { claim.spec.wait = false; },
       [](core::Claim& claim) { claim.spec.intent = core::Intent::announce; },
-      [](core::Claim& claim) { claim.spec.intent = core::Intent::reserve; },
+      [](core::Claim& claim) { claim.status.is_reserved = true; },
       [](core::Claim& claim) { claim.status.phase = core::Phase::granted; }};
   for (const auto change : changes) {
     auto known = arrived_at(0);
