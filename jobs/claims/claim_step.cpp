@@ -16,7 +16,7 @@
 // come later in the fixed order. It may request them in any order.
 //
 // Example: a Job needs the locks A and B, and B is taken. The steps are `create_claim` for A and then for B. When the
-// Job has waited half a second for B, `give_back` and `remove` free A. Once B is granted, `create_claim` requests A
+// Job has waited three seconds for B, `give_back` and `remove` free A. Once B is granted, `create_claim` requests A
 // again, and `start` follows.
 namespace konductor::jobs {
 namespace {
@@ -116,8 +116,6 @@ Step wait_for_consumed_grant(const ManagedClaim& awaited, const Claims& claims, 
   return step_for_claim(Step::Kind::defer, awaited);
 }
 
-/// A workload that waits for one grant gives its other grants back. If it insists, it keeps those that come before its
-/// first unmet requirement.
 Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Requirements& requirements,
                     const StepContext& context) {
   const bool has_wrong_priority = !awaited.imposed && awaited.workload_priority != requirements.options.priority;
@@ -126,20 +124,8 @@ Step wait_for_grant(const ManagedClaim& awaited, const Claims& claims, const Req
   if (!context.has_waited) return {};
   if (awaited.kind->consumes() && is_grantable(awaited.claim))
     return wait_for_consumed_grant(awaited, claims, requirements, context);
-  // A workload does not keep grants for a claim that cannot be granted by waiting alone.
-  const bool insists = context.insists && is_grantable(awaited.claim);
-  std::vector<bool> met;
-  met.reserve(requirements.all.size());
-  for (const auto& requirement : requirements.all) met.push_back(is_met(requirement, claims));
-  const auto stages = stages_of(met, /*has_waiting_claim=*/true);
-  for (std::size_t i = 0; i < stages.size(); ++i) {
-    const Requirement& requirement = requirements.all[i];
-    if (!requirement.is_held()) continue;
-    const auto* claim = claim_for(requirement, claims);
-    if (claim != nullptr && claim->holds() && !(insists && stages[i] == RequirementStage::met))
-      return step_for_claim(Step::Kind::give_back, *claim);
-  }
-  return {};
+  const auto* grant = grant_to_give_back(awaited, claims, requirements, context);
+  return grant == nullptr ? Step{} : step_for_claim(Step::Kind::give_back, *grant);
 }
 
 /// `managed` is null if there is no claim.
@@ -191,6 +177,18 @@ Step announce(const Claims& claims, const Requirements& requirements, bool only_
   return {};
 }
 
+/// The workload has the lock for which it had to wait, and that lock is idle until the others come. So it requests them
+/// without waiting for each answer.
+Step ask_ahead(const ManagedClaim& awaited, const Claims& claims, const Requirements& requirements,
+               const StepContext& context) {
+  const bool is_unanswered = awaits_held(awaited) && !awaited.claim.status.acknowledged && !context.has_waited;
+  if (!is_unanswered || context.is_starved || !context.has_queued || held_grant(claims) == nullptr) return {};
+  for (const Requirement& requirement : requirements.all)
+    if (requirement.is_held() && claim_for(requirement, claims) == nullptr)
+      return {Step::Kind::create_claim, &requirement};
+  return {};
+}
+
 /// `missing` is the unmet requirement for a grant that comes next.
 Step take_in_order(const Requirement& missing, const Claims& claims, const Requirements& requirements,
                    const StepContext& context) {
@@ -201,6 +199,8 @@ Step take_in_order(const Requirement& missing, const Claims& claims, const Requi
   if (const auto* awaited = awaited_claim(claims)) {
     // The claim would get the lock that a workload ahead is giving back, and would have to give it back too.
     if (context.is_misplaced && holds_nothing) return drop_claim(*awaited);
+    if (const Step step = ask_ahead(*awaited, claims, requirements, context); step.kind != Step::Kind::none)
+      return step;
     const Step step = wait_for_grant(*awaited, claims, requirements, context);
     // An announcement costs two more writes, so the workload announces itself only if it really has to wait.
     const bool is_queued = step.kind == Step::Kind::none && context.has_waited && is_grantable(awaited->claim);
@@ -319,6 +319,28 @@ std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_w
     }
   }
   return stages;
+}
+
+/// A workload that insists keeps the grants that come before its first unmet requirement. So does one that waits
+/// briefly. That one also keeps a key that it shares with its peers, because they would only take the key and wait too.
+const ManagedClaim* grant_to_give_back(const ManagedClaim& awaited, const Claims& claims,
+                                       const Requirements& requirements, const StepContext& context) {
+  if (!context.has_waited) return nullptr;
+  // A workload does not keep grants for a claim that cannot be granted by waiting alone.
+  const bool keeps_earlier = (context.insists || context.waits_briefly) && is_grantable(awaited.claim);
+  const bool keeps_keys = context.waits_briefly && context.has_peers;
+  std::vector<bool> met;
+  met.reserve(requirements.all.size());
+  for (const auto& requirement : requirements.all) met.push_back(is_met(requirement, claims));
+  const auto stages = stages_of(met, /*has_waiting_claim=*/true);
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    const Requirement& requirement = requirements.all[i];
+    if (!requirement.is_held() || (keeps_keys && requirement.fields.contains(requirement.kind->identity_field)))
+      continue;
+    const auto* claim = claim_for(requirement, claims);
+    if (claim != nullptr && claim->holds() && !(keeps_earlier && stages[i] == RequirementStage::met)) return claim;
+  }
+  return nullptr;
 }
 
 Step drop_claim(const ManagedClaim& claim) {

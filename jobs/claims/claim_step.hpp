@@ -59,6 +59,10 @@ struct StepContext {
   GateHistory gates = {};                     // only for a Pod
   bool cannot_start_now = false;              // WaitOptions::forbids_waiting(), and its time_to_give_up() has passed
   const Requirement* first_choice = nullptr;  // the unmet lock to ask for next; null: the first in the fixed order
+  bool waits_briefly = false;                 // see MachineSettings::brief_wait
+  bool has_peers = false;                     // other workloads have the same locks and keys
+  bool is_starved = false;                    // see Demand
+  bool has_queued = false;                    // it has waited for a lock since it began to wait
   bool is_misplaced = false;     // it may not ask, and waits for another lock than the one that its queue lacks
   bool is_paced = false;         // enough other workloads are asking the primitive that has opened
   bool announces_first = false;  // an older rival waits for its announcement
@@ -77,6 +81,10 @@ enum class RequirementStage {
 };
 /// `met` has an element for each requirement, in order. While a claim waits, the workload asks for nothing else.
 [[nodiscard]] std::vector<RequirementStage> stages_of(const std::vector<bool>& met, bool has_waiting_claim);
+
+/// Returns a held grant that the workload must give back because it waits for `awaited`, or null.
+[[nodiscard]] const ManagedClaim* grant_to_give_back(const ManagedClaim& awaited, const Claims& claims,
+                                                     const Requirements& requirements, const StepContext& context);
 
 /// Returns the first step in deleting a claim that no Pod has used.
 [[nodiscard]] Step drop_claim(const ManagedClaim& claim);

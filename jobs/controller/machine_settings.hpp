@@ -22,8 +22,11 @@ struct MachineSettings {
   kube::Duration submission_timeout = std::chrono::minutes{1};
   /// The operator ends the claim of a finished Pod. Deleting the claim waits this long, to avoid a write conflict.
   kube::Duration pod_claim_delay = std::chrono::seconds{1};
-  /// A workload gives its grants back when another of its claims has waited this long. A free primitive grants sooner.
+  /// A claim that has waited this long shows that its primitive is busy. A free primitive grants sooner.
   kube::Duration give_back_after = core::immediate_grant_window;
+  /// A wait for a lock is "brief" for this long. Giving a lock back and taking it again would cost short work more time
+  /// than the idle lock costs others.
+  kube::Duration brief_wait = std::chrono::seconds{3};
   /// A workload waits at most this long for the dry run of an older workload that shares a primitive with it.
   kube::Duration keep_order_for = std::chrono::seconds{1};
   /// The watch may show a write of a primitive this much later.

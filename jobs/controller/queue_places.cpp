@@ -55,10 +55,16 @@ void QueuePlaces::update(const std::string& key, const KnownWorkload& known, con
   } else {
     blocked_.remove(key);
   }
-  // The workload need not find out for itself what a workload ahead of it has found out.
+  if (awaited != nullptr && context.has_waited) state.has_queued = true;
+  context.has_queued = state.has_queued;
   if (awaited != nullptr && held_grant(known.claims) != nullptr) {
+    // The workload need not find out for itself what a workload ahead of it has found out.
     const auto first = first_waiter(asker, *awaited);
-    if (first && *first < asker.waiter) context.has_waited = true;
+    const bool follows_long_wait = first && *first < asker.waiter;
+    const auto brief_until = asker.waiter.acknowledged + parts_.settings.brief_wait;
+    if (follows_long_wait) context.has_waited = true;
+    context.waits_briefly = !follows_long_wait && now.mono < brief_until;
+    if (context.waits_briefly && context.has_waited) parts_.due.add(key, brief_until);
   }
 
   follow_opening(asker, context);
@@ -158,15 +164,17 @@ void QueuePlaces::join_queue(const Asker& asker, StepContext& context) {
   // Workloads that need the same held grants but other consumed grants must not wait behind a throttled workload.
   const bool stands_aside = context.is_throttled && !competes_for_held(asker.claims);
   auto demand = stands_aside ? std::nullopt : demand_of(asker.workload, asker.claims, asker.requirements);
-  const bool may_choose = demand && !demand->is_starved && !asker.requirements.options.forbids_waiting();
+  context.is_starved = demand && demand->is_starved;
+  const bool may_choose = demand && !context.is_starved && !asker.requirements.options.forbids_waiting();
   wake(queues_.put(key, waiting_since(std::move(demand), asker.waiter.since)));
   context.insists = queues_.insists(key);
+  context.has_peers = queues_.has_peers(key);
 
   const Requirement* awaited = awaited_lock(asker.claims, asker.requirements);
   if (awaited != nullptr) {
     const std::string primitive = primitive_path(asker.workload, *awaited);
-    const bool gives_back = context.has_waited && !context.insists && held_grant(asker.claims) != nullptr;
-    if (gives_back) wake(queues_.narrow(key, primitive));
+    if (grant_to_give_back(*awaited_claim(asker.claims), asker.claims, asker.requirements, context) != nullptr)
+      wake(queues_.narrow(key, primitive));
     context.is_misplaced = queues_.bottleneck_of(key).value_or(primitive) != primitive && !queues_.may_ask(key);
   } else if (may_choose) {
     context.first_choice = first_choice(asker);
@@ -199,7 +207,7 @@ const Requirement* QueuePlaces::first_choice(const Asker& asker) const {
 }
 
 std::optional<BlockedLocks::Waiter> QueuePlaces::first_waiter(const Asker& asker, const Requirement& lock) const {
-  return blocked_.first_waiter(lock_of(asker.workload, lock), asker.now.mono - parts_.settings.give_back_after);
+  return blocked_.first_waiter(lock_of(asker.workload, lock), asker.now.mono - parts_.settings.brief_wait);
 }
 
 ClaimPlace QueuePlaces::place_for(const Workload& workload, const Step& step, kube::WallTime now) {

@@ -47,6 +47,7 @@ class QueuePlaces {
   struct PerWorkload {
     std::optional<kube::WallTime> since;  // absent unless it waits
     bool keeps_place = false;             // its claims carry `since`
+    bool has_queued = false;              // see StepContext
     std::optional<Opening> opening;
     bool announces_first = false;  // an older rival waits for that
   };

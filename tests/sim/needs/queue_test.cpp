@@ -189,9 +189,10 @@ TEST(OneQueue, work_with_several_locks_is_not_starved_by_later_work) {
   for (std::uint64_t seed = 1; seed <= 3; ++seed) {
     Rng rng(seed);
     const Cast cast = play_without_violation([&rng](WallTime) { return draw_overload(rng); }, seed).cast;
-    // A lock with one permit needs about five minutes for its queue.
+    // A lock with one permit needs about five minutes for its queue. A fault can stop a program for 90 s.
+    const Duration limit = cast.has_faults ? 270s : 180s;
     for (const Work& work : std::span(cast.works).first(4))
-      EXPECT_TRUE(!work.failure.empty() || (work.started && *work.started < *work.created + 3min)) << story_of(cast);
+      EXPECT_TRUE(!work.failure.empty() || (work.started && *work.started < *work.created + limit)) << story_of(cast);
   }
 }
 

@@ -9,7 +9,7 @@ namespace konductor::test {
 namespace {
 
 /// The step of a Job that needs the widgets a, b and c, in words. Each letter of `phases` is about one of them:
-/// Granted, Pending, or eXceeds the limit.
+/// Granted, Pending, New, or eXceeds the limit.
 std::string step_with(std::string_view phases, const jobs::StepContext& situation) {
   const std::vector kinds = {widgets()};
   const auto job = *jobs::parse_workload(JobObject{
@@ -18,10 +18,11 @@ std::string step_with(std::string_view phases, const jobs::StepContext& situatio
   std::vector<jobs::ManagedClaim> claims;
   for (std::size_t i = 0; i < phases.size(); ++i) {
     const std::string name(1, "abc"[i]);
-    const KeptTicket ticket{.uid = name,
-                            .widget = name,
-                            .phase = phases[i] == 'G' ? "Granted" : "Pending",
-                            .reason = phases[i] == 'X' ? "ExceedsLimit" : "Queued"};
+    KeptTicket ticket{.uid = name,
+                      .widget = name,
+                      .phase = phases[i] == 'G' ? "Granted" : "Pending",
+                      .reason = phases[i] == 'X' ? "ExceedsLimit" : "Queued"};
+    if (phases[i] == 'N') ticket.phase.clear();
     if (phases[i] != '-') claims.push_back(*jobs::parse_managed_claim(ticket.object(), kinds.front()));
   }
   const auto needs = jobs::requirements_of(job, kinds);
@@ -35,6 +36,8 @@ std::string step_with(std::string_view phases, const jobs::StepContext& situatio
 TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
   const jobs::StepContext waited{.has_waited = true};
   const jobs::StepContext insists{.insists = true, .has_waited = true};
+  const jobs::StepContext brief{.has_waited = true, .waits_briefly = true};
+  const jobs::StepContext queued{.has_queued = true};
   const jobs::StepContext behind{.may_ask = false};
   const jobs::StepContext misplaced{.may_ask = false, .is_misplaced = true};
   const std::vector<std::tuple<const char*, jobs::StepContext, const char*>> cases = {{"---", {}, "ask a"},
@@ -50,6 +53,12 @@ TEST(SeveralNeeds, are_given_back_while_one_is_lacking) {
                                                                                       {"---", behind, "rest"},
                                                                                       {"-G-", behind, "ask a"},
                                                                                       {"P--", behind, "rest"},
+                                                                                      {"GP-", brief, "rest"},
+                                                                                      {"PG-", brief, "give back b"},
+                                                                                      {"GX-", brief, "give back a"},
+                                                                                      {"GN-", queued, "ask c"},
+                                                                                      {"GN-", {}, "rest"},
+                                                                                      {"GP-", queued, "rest"},
                                                                                       {"P--", misplaced, "withdraw a"},
                                                                                       {"PG-", misplaced, "rest"}};
   for (const auto& [phases, situation, expected] : cases) EXPECT_EQ(step_with(phases, situation), expected) << phases;
