@@ -16,7 +16,7 @@
 // come later in the fixed order. It may request them in any order.
 //
 // Example: a Job needs the locks A and B, and B is taken. The steps are `create_claim` for A and then for B. When the
-// Job has waited three seconds for B, `give_back` and `remove` free A. Once B is granted, `create_claim` requests A
+// Job has waited two seconds for B, `give_back` and `remove` free A. Once B is granted, `create_claim` requests A
 // again, and `start` follows.
 namespace konductor::jobs {
 namespace {

@@ -26,7 +26,7 @@ struct MachineSettings {
   kube::Duration give_back_after = core::immediate_grant_window;
   /// A wait for a lock is "brief" for this long. Giving a lock back and taking it again would cost short work more time
   /// than the idle lock costs others.
-  kube::Duration brief_wait = std::chrono::seconds{3};
+  kube::Duration brief_wait = std::chrono::seconds{2};
   /// A workload waits at most this long for the dry run of an older workload that shares a primitive with it.
   kube::Duration keep_order_for = std::chrono::seconds{1};
   /// The watch may show a write of a primitive this much later.
