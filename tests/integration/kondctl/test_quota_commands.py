@@ -159,7 +159,10 @@ def test_work_of_a_paused_key_delays_no_other_key_and_why_names_the_pause(world)
         make(SEMAPHORE, "tenants", permits=9, perKey={"overrides": [{"key": "off", "permits": 0}]})
         hosts.kondctl("pause", "--key=a", "--for=1h")
         jobs.create(needing("paused", "ratelimit/all, ratelimit/hosts", key="a"), needing("other", "semaphore/q"),
-                    *(needing(name, "semaphore/q, semaphore/tenants,key=off") for name in ("off1", "off2")))
+                    needing("off1", "semaphore/q, semaphore/tenants,key=off"))
+        wait_for("off1 gives q back, so later Jobs do not ask",
+                 lambda: "sync.konductor.io/gave-back" in world.api.get(jobs.ns, "jobs", "off1")["metadata"]["annotations"])
+        jobs.create(needing("off2", "semaphore/q, semaphore/tenants,key=off"))
         until_reason(jobs, "paused", "has paused its key")
         with hosts.run("command", "--key=a", "--wait", "--with=ratelimit/all"):
             hosts.shows(waiting=2)
