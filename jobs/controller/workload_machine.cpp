@@ -204,7 +204,7 @@ std::optional<core::PlanEvent> WorkloadMachine::report(const KnownWorkload& know
   }
   if (const auto outage = starts_.outage(workload.key())) reporter_.publish(workload.key(), *outage, now);
   auto explanation = explain(workload, known.claims, requirements, context);
-  const auto refusal = starts_.refusal(workload.key());
+  auto refusal = starts_.refusal(workload.key());
   const bool is_timed_out = explanation.has_reason(wait_timed_out);
   // A refused start replaces the normal explanation, unless that explanation is a Warning or says that the work is done
   // already. If the wait has timed out, the Warning about the timeout quotes the refusal.
