@@ -214,6 +214,19 @@ void store_for_forecasts(Graph& graph, const Snapshot& cluster, NodeId id, const
   }
 }
 
+/// `queue` is null if the user cannot list all claims of the primitive.
+LinkId add_queued(Graph& graph, const Snapshot& cluster, NodeId id, const ClaimRecord& record,
+                  const PresentQueue* queue) {
+  const core::KindDeclaration& kind = *graph.nodes[id].kind();
+  const auto present = queue != nullptr ? queue->message_of(record.view.claim) : std::nullopt;
+  const auto text = present ? std::optional(present->text) : std::nullopt;
+  const LinkId wait = add_wait(graph, cluster, id, record, explain_waiting_claim(record.view, kind, text));
+  Link& link = graph.links[wait];
+  if (present && link.as<WaitLink>().is_only_queued) link.as<WaitLink>().has_own_message = present->is_own;
+  link.cause = cause_of_wait(graph, link, record.view);
+  return wait;
+}
+
 void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims& claims) {
   const core::KindDeclaration& kind = *graph.nodes[id].kind();
   const PrimitiveFacts* facts = cluster.primitive_at(graph.nodes[id]);
@@ -241,12 +254,8 @@ void add_granted(Graph& graph, const Snapshot& cluster, NodeId id, const Claims&
     if (!node.cause && count > 0) node.cause = explain_hidden_object(cluster, node, kind.claim_resource(), ns);
   }
   for (const ClaimRecord* record : waiting) {
-    const auto present = sees_all ? queue.message_of(record->view.claim) : std::nullopt;
-    const auto text = present ? std::optional(present->text) : std::nullopt;
-    const LinkId wait = add_wait(graph, cluster, id, *record, explain_waiting_claim(record->view, kind, text));
+    const LinkId wait = add_queued(graph, cluster, id, *record, sees_all ? &queue : nullptr);
     Link& link = graph.links[wait];
-    if (present && link.as<WaitLink>().is_only_queued) link.as<WaitLink>().has_own_message = present->is_own;
-    link.cause = cause_of_wait(graph, link, record->view);
     const bool is_skipped = link.cause && record->view.has_status;  // the operator skips a refused claim
     if (sees_all && facts != nullptr && !is_skipped)
       link.as<WaitLink>().position = ++graph.nodes[id].as<PrimitiveNode>().positions;
