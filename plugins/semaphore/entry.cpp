@@ -246,6 +246,16 @@ void report(const Decision& decision, const Input& input, const Sink& sink) {
   sink.condition("Ready", KONDUCTOR_TRUE, decision.ready_reason, decision.ready_message);
 }
 
+/// Returns whether `newest` has changed.
+bool note_grants(NewestWork& newest, const Decision& decision, const Input& input, std::span<const KeyIn> keyed) {
+  bool has_changed = false;
+  for (const std::size_t claim : decision.grants) {
+    if (is_trial(input[claim])) continue;
+    if (newest.note(input[claim].namespace_name(), keyed[claim].key, keyed[claim].work)) has_changed = true;
+  }
+  return has_changed;
+}
+
 Answer decide_semaphore(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   if (!spec) return Answer::not_understood;
@@ -271,15 +281,11 @@ Answer decide_semaphore(const Input& input, const Sink& sink) {
   const std::vector<ClaimIn> claims = claims_of(*spec, input, keyed, served_keys, first_uid);
   const Decision decision = decide(*spec, claims, {.max_grants = input.max_grants()}, input.now(), left_out, keyed);
   if (decision.needs_more) return Answer::show_more;
-  bool has_new_work = false;
   for (const std::size_t claim : decision.grants) {
     sink.grant(claim);
-    if (displaces && !is_trial(input[claim])) {
-      const bool has_changed = newest->note(claims[claim].ns, keyed[claim].key, keyed[claim].work);
-      has_new_work = has_new_work || has_changed;
-    }
     if (takes_turns) served_keys.note(keyed[claim].key);
   }
+  const bool has_new_work = displaces && note_grants(*newest, decision, input, keyed);
   const bool has_served_keys = takes_turns && !decision.grants.empty();
   const auto next_first_uid = decision.stays_first.transform([&](std::size_t claim) { return input[claim].uid(); });
   if (has_new_work || has_served_keys || next_first_uid != first_uid) {
