@@ -12,6 +12,7 @@ konductor_library(kondctl_claim
     protocol/acquire/holder_lookup.cpp
     protocol/hold/granted_claims.cpp
     protocol/hold/multi_claim_machine.cpp
+    protocol/hold/multi_claim_waits.cpp
     protocol/acquire/position_lookup.cpp
     protocol/hold/renewals.cpp
     protocol/hold/run_machine.cpp

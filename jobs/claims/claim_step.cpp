@@ -152,18 +152,15 @@ Step take_together(const Claims& claims, const Requirements& requirements, const
   const auto closing = std::ranges::count_if(consumed, [](const auto& item) { return item.kind->closes; });
   const auto next =
       core::next_step_with_closing(states, static_cast<std::size_t>(closing), context.waited, context.yields);
-  if (next.kind == Next::start) return {Step::Kind::start};
-  if (next.kind == Next::wait) return {.requeue_after = next.wait_for};
-  const Requirement& requirement = consumed[next.index];
-  const ManagedClaim* claim = claim_for(requirement, claims);
+  const auto claim = [&] { return claim_for(consumed[next.index], claims); };
   switch (next.kind) {
+    case Next::start: return {Step::Kind::start};
+    case Next::wait: return {.requeue_after = next.wait_for};
     case Next::reserve:
-      return {Step::Kind::create_claim, &requirement, /*claim=*/nullptr, /*outcome=*/nullptr, core::Intent::reserve};
-    case Next::confirm: return step_for_claim(Step::Kind::confirm, *claim);
-    case Next::drop: return drop_claim(*claim);
-    case Next::yield: return step_for_claim(Step::Kind::yield, *claim);
-    case Next::start:
-    case Next::wait: break;
+      return {.kind = Step::Kind::create_claim, .requirement = &consumed[next.index], .intent = core::Intent::reserve};
+    case Next::confirm: return step_for_claim(Step::Kind::confirm, *claim());
+    case Next::drop: return drop_claim(*claim());
+    case Next::yield: return step_for_claim(Step::Kind::yield, *claim());
   }
   return {};
 }

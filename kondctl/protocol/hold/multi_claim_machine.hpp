@@ -20,6 +20,8 @@ struct RequiredClaim {
   bool has_identity = false;  // the claim is for one key, or another value of its kind's identity_field
   /// An optional hook that sees each step before the grant, and may turn it into a failure.
   std::function<void(ClaimStep& step)> inspect = {};
+
+  [[nodiscard]] bool can_announce() const { return request.kind->orders_work && has_identity && request.wait; }
 };
 
 struct MultiClaimStep : MachineStep {
