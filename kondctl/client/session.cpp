@@ -100,9 +100,10 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
   // The part before the slash is also kondctl's field manager in metadata.managedFields.
   transport.user_agent = "kondctl/" KONDCTL_VERSION;
   // A watch normally reuses the connection that created the claim, which saves a TLS handshake. `run` and `hold` keep
-  // that connection idle instead, so that they can release the claim at once.
+  // that connection idle instead, so that they can release the claim at once. With --with, a connection is open for
+  // each claim.
   transport.expects_stream = options.action == core::Action::run || options.action == core::Action::hold;
-  transport.streams_take_idle = !transport.expects_stream;
+  transport.streams_take_idle = !transport.expects_stream || !options.with.empty();
   auto client = kube::KubeClient::create(cluster->io.get_executor(), *access, environment, transport);
   if (!client) return std::unexpected(client.error());
   cluster->client = std::move(*client);

@@ -4,6 +4,7 @@
 #include "kondctl/os/name_lock.hpp"
 
 #include <fmt/format.h>
+#include <set>
 #include <utility>
 
 // A ClaimCall goes through these stages:
@@ -31,6 +32,17 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
   }
   step = {};
   step.finish = ClaimOutcome{ExitCode::usage, why, std::nullopt};
+}
+
+/// Each read needs a connection of its own. That costs nothing if the watches of the claims need these connections
+/// later. A lone `acquire` needs only one connection, and so does a command whose work is done already.
+std::set<kube::Request> reads_ahead(const ClaimPlan& plan) {
+  std::set<kube::Request> reads;
+  for (const RequiredClaim& required : plan.claims) {
+    if (required.settings.find_done || required.request.keeper == Keeper::nobody) return {};
+    reads.insert_range(first_reads(required.request));
+  }
+  return reads;
 }
 
 }  // namespace
@@ -65,6 +77,7 @@ boost::asio::awaitable<void> ClaimCall::acquire_unless_reentrant() {
 }
 
 void ClaimCall::start_acquiring() {
+  host().read_ahead(reads_ahead(plan_));
   holding_.emplace(std::move(plan_.claims), plan_.stop, plan_.started);
   dispatch(Woken{});
 }

@@ -110,7 +110,7 @@ void ServedCall::send(MachineStep::SendRequest sending) {
       for (const std::string& warning : response->warnings) console_.warning(warning);
     call_->dispatch(ResponseReceived{id, response});
   };
-  const Duration reuse = claim_call_ != nullptr ? reuse_for(sending.op) : Duration{0};
+  const Duration reuse = claim_call_ != nullptr && !sending.must_be_current ? reuse_for(sending.op) : Duration{0};
   services_.requests.send(flow_key_of(options_, invocation_.global.ns),
                           {std::move(sending), weak_from_this(), while_open(reply), reuse});
 }

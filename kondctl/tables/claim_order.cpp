@@ -4,7 +4,6 @@
 #include "core/decision/decision.hpp"
 #include "core/decision/description.hpp"
 #include "core/decision/turns.hpp"
-#include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/acquire/occupancy.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
@@ -12,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <fmt/format.h>
 #include <limits>
@@ -123,6 +123,24 @@ std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims
   for (const core::Verdict& verdict : decision->plan.verdicts)
     if (const core::Claim* claim = decision->claims[verdict.claim]) verdicts.emplace_back(claim, verdict.kind);
   return verdicts;
+}
+
+std::optional<std::string> find_done(const ClaimRequest& request, const core::Primitive& primitive,
+                                     const core::SpecSchemas& schemas, kube::WallTime now) {
+  // The operator's plugin may be newer, and a field that this one ignores could make the work run again.
+  const auto* spec = kube::find_path(*primitive.object, "spec");
+  if (spec != nullptr && !core::first_unknown(*spec, schemas, core::CrdRead::before_object).empty())
+    return std::nullopt;
+  nlohmann::json object = compose_claim(request, now);
+  object["metadata"].update({{"uid", "trial"}, {"resourceVersion", "1"}, {"creationTimestamp", kube::to_rfc3339(now)}});
+  const auto claim = core::parse_claim(object, *request.kind);
+  if (!claim) return std::nullopt;
+  const auto decision = decide_locally(std::array{&*claim}, *request.kind, primitive, now);
+  // A verdict that comes with a new state applies only once the operator has stored that state.
+  if (!decision || decision->plan.state || !decision->plan.dependencies.empty()) return std::nullopt;
+  const auto done = std::ranges::find(decision->plan.verdicts, core::VerdictKind::satisfied, &core::Verdict::kind);
+  if (done == decision->plan.verdicts.end()) return std::nullopt;
+  return kube::one_line(done->message);
 }
 
 PresentQueue::PresentQueue(std::span<const core::Claim* const> claims, const core::KindDeclaration& kind,

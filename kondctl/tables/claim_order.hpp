@@ -2,6 +2,8 @@
 
 #include "core/model/kind.hpp"
 #include "core/model/primitive.hpp"
+#include "core/model/unknown_field.hpp"
+#include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kube/values/time.hpp"
 
@@ -24,6 +26,11 @@ using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKi
 [[nodiscard]] std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims,
                                                     const core::KindDeclaration& kind, const core::Primitive& primitive,
                                                     kube::WallTime now);
+
+/// Returns the plugin's message if the primitive's stored state shows that the work of this new claim is done. Returns
+/// nothing if it does not, or if kondctl cannot be sure that the operator would say the same.
+[[nodiscard]] std::optional<std::string> find_done(const ClaimRequest& request, const core::Primitive& primitive,
+                                                   const core::SpecSchemas& schemas, kube::WallTime now);
 
 /// A queue as the plugin sees it now, by one dry run. `claims` are the holders and the waiting claims.
 class PresentQueue {

@@ -1,5 +1,6 @@
 #include "kondctl/verbs/claim_verbs.hpp"
 
+#include "core/manifests/crd.hpp"
 #include "kondctl/commands/with_flag.hpp"
 #include "kondctl/commands/work_created.hpp"
 #include "kondctl/holding/command_call.hpp"
@@ -9,6 +10,8 @@
 #include "kondctl/verbs/claim_target.hpp"
 #include "kondctl/verbs/output.hpp"
 #include "kondctl/why/deadlock_search.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <csignal>
 #include <optional>
@@ -22,6 +25,12 @@ ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   static_cast<MachineSettings&>(settings) = session.machine_settings();
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
   settings.state_of_script = state_of_script;
+  if (options.kind->holders_report) {
+    settings.find_done = [&session](const ClaimRequest& request, const core::Primitive& primitive) {
+      const auto schemas = core::spec_schemas(/*served=*/{}, *request.kind, core::ResourceRole::primitive);
+      return find_done(request, primitive, schemas, session.client->server_now());
+    };
+  }
   // A log needs no queue position. The exception is a kind that `closes`: there the log should say when the primitive
   // opens.
   const bool shows_position = session.global.stderr_is_terminal || options.kind->closes;

@@ -7,6 +7,7 @@
 #include "kondctl/protocol/acquire/withdrawal.hpp"
 #include "kondctl/protocol/create/claim_creator.hpp"
 #include "kondctl/protocol/create/claim_host.hpp"
+#include "kondctl/protocol/create/claim_owner.hpp"
 #include "kondctl/protocol/create/claim_terms.hpp"
 #include "kondctl/protocol/machine/absence.hpp"
 #include "kondctl/protocol/machine/advice.hpp"
@@ -45,6 +46,10 @@ constexpr Duration until_recheck(Duration reply_timeout) {
 bool was_lost(const core::Claim& claim) {
   const core::Phase phase = claim.status.phase;
   return claim.status.token != 0 && (phase == core::Phase::expired || phase == core::Phase::revoked);
+}
+
+kube::Request read_primitive(const ClaimRequest& request) {
+  return kube::get(request.kind->primitive_resource(), request.primitive);
 }
 
 constexpr const char* truncate_path = "spec.truncate";
@@ -160,6 +165,14 @@ class ClaimMachine::Impl {
   bool was_signalled_ = false;
 };
 
+std::vector<kube::Request> first_reads(const ClaimRequest& request) {
+  std::vector<kube::Request> reads;
+  if (!request.crosses_namespaces()) reads.push_back(read_primitive(request));
+  if (ClaimCreator::first_operation(request) == Operation::identify)
+    reads.push_back(compose_read_request(Operation::identify, request));
+  return reads;
+}
+
 ClaimMachine::ClaimMachine(ClaimRequest request, ClaimSettings settings, MonoTime started)
     : impl_(std::make_unique<Impl>(std::move(request), std::move(settings), started)) {}
 ClaimMachine::~ClaimMachine() = default;
@@ -253,6 +266,10 @@ void ClaimMachine::Impl::on_primitive(const Result<json>& response) {
   absence_.end();
   context_.not_ready = find_readiness_problem(*response).value_or("");
   const ClaimRequest& request = context_.request;
+  if (context_.settings.find_done && context_.not_ready.empty()) {
+    if (const auto why = context_.settings.find_done(request, *primitive))
+      return finish(nothing_to_do(request, why->empty() ? "" : ": " + *why));
+  }
   if (request.wait && !context_.not_ready.empty()) context_.note_waiting(explain_missing_reply(context_) + "; waiting");
   const Duration limit{primitive->ttl};
   if (request.ttl && limit > Duration{0} && *request.ttl > limit) {
@@ -385,12 +402,15 @@ void ClaimMachine::Impl::send_due() {
   Duration limit = context_.settings.request_timeout;
   if (stage_ == Stage::withdrawing) limit = std::min(limit, withdrawal_.until() - context_.now.mono);
   context_.send_due(slot_, limit, [this](Operation op) { return compose_request(op); });
+  // An old state of the primitive could skip work that a user has just reset.
+  if (stage_ == Stage::looking_up && context_.settings.find_done)
+    for (auto& sending : context_.step.send) sending.must_be_current = true;
 }
 
 kube::Request ClaimMachine::Impl::compose_request(Operation op) {
   const ClaimRequest& request = context_.request;
   const kube::Resource claims = request.kind->claim_resource();
-  if (op == Operation::get_primitive) return kube::get(request.kind->primitive_resource(), request.primitive);
+  if (op == Operation::get_primitive) return read_primitive(request);
   if (op == Operation::create) {
     const kube::WallTime requested_at = creator_.requested_at(context_.now.server);
     return kube::strict(kube::create(claims, request.claim.ns, compose_claim(request, requested_at)));

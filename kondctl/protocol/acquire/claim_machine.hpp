@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/primitive.hpp"
 #include "core/model/reservation.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
 #include "kondctl/protocol/machine/driver_interface.hpp"
@@ -12,6 +13,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace konductor::kondctl {
 
@@ -35,6 +37,9 @@ struct ClaimSettings : MachineSettings {
   /// `primitive` was read before the create. If this function is absent, kondctl does not list the claims.
   std::function<std::string(const nlohmann::json& primitive, const nlohmann::json& claims, const std::string& uid)>
       describe_position;
+  /// Returns the plugin's message if the primitive has recorded that the request's work is done, so that no claim is
+  /// needed. If this function is absent, only the operator finds that out.
+  std::function<std::optional<std::string>(const ClaimRequest& request, const core::Primitive& primitive)> find_done;
 };
 
 struct ClaimOutcome {
@@ -110,5 +115,8 @@ class ClaimMachine {
   class Impl;
   std::unique_ptr<Impl> impl_;
 };
+
+/// Returns what a ClaimMachine reads before it creates its claim. These reads do not depend on each other.
+[[nodiscard]] std::vector<kube::Request> first_reads(const ClaimRequest& request);
 
 }  // namespace konductor::kondctl

@@ -149,6 +149,12 @@ ClaimOutcome failure(const Error& error) {
   return {.code = exit_code_for(error), .message = message_with_advice(error), .cause = error.cause};
 }
 
+ClaimOutcome nothing_to_do(const ClaimRequest& request, const std::string& because) {
+  return {ExitCode::refused, fmt::format("nothing to do for {}{}", subject_of(request), because),
+          /*grant=*/std::nullopt,
+          /*is_done_already=*/true};
+}
+
 ClaimOutcome outcome_of_refusal(const ClaimRequest& request, const ClaimSnapshot& view, const std::string& holders) {
   const core::Claim& claim = view.claim;
   const std::string subject = subject_of(request);
@@ -156,9 +162,7 @@ ClaimOutcome outcome_of_refusal(const ClaimRequest& request, const ClaimSnapshot
   if (claim.status.phase != Phase::denied)
     return {ExitCode::refused, fmt::format("the claim {} became {} while waiting for {}{}", claim.metadata.name.name,
                                            to_string(claim.status.phase), subject, why)};
-  if (core::is_done_already(claim, *request.kind))
-    return {ExitCode::refused, fmt::format("nothing to do for {}{}", subject, why), /*grant=*/std::nullopt,
-            /*is_done_already=*/true};
+  if (core::is_done_already(claim, *request.kind)) return nothing_to_do(request, why);
   if (claim.status.reason == request.kind->names.kind + core::not_found_suffix)
     return {ExitCode::no_such_object, fmt::format("{}; create it, or check the name and the namespace", view.why())};
   if (claim.status.reason == core::not_available)  // in another namespace: missing, or not shared with ours

@@ -40,6 +40,7 @@ namespace konductor::kondctl {
                                               const std::string& holders = {});
 /// `because` is empty, or begins with a colon.
 [[nodiscard]] ClaimOutcome not_available_now(const ClaimRequest& request, const std::string& because);
+[[nodiscard]] ClaimOutcome nothing_to_do(const ClaimRequest& request, const std::string& because);  // likewise
 [[nodiscard]] ClaimOutcome claim_was_deleted(const ClaimRequest& request);
 /// Without --wait: reply_timeout has passed without a grant. `view` is the existing claim, or null.
 [[nodiscard]] ClaimOutcome no_reply_in_time(const ClaimContext& context, const ClaimSnapshot* view);

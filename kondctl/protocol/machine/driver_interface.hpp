@@ -69,7 +69,8 @@ struct MachineStep {
     kube::Request request;
     Duration time{0};  // the request's timeout
     Operation op = Operation::get_primitive;
-    bool keeps_grant = false;  // the request renews a held claim, so it is urgent
+    bool keeps_grant = false;      // the request renews a held claim, so it is urgent
+    bool must_be_current = false;  // an earlier response to the same request will not do
   };
   struct StartWatch {
     std::uint64_t id = 0;

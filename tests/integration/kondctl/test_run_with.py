@@ -1,6 +1,7 @@
 """`kondctl KIND run NAME --with ...`: several claims for one command, and a `run` inside a `run`."""
 import concurrent.futures
 import contextlib
+import re
 import shlex
 import signal
 
@@ -62,6 +63,13 @@ def taken(primitive, **spec):
     primitive.until("other", "Granted")
     yield
     primitive.release("other")
+
+
+def test_reads_the_user_and_each_primitive_once_and_before_its_first_claim(three):
+    log = three.a.kondctl("run", "-v", *WITH, "--", "true").stderr
+    requests = re.findall(r"\b(GET|POST) \S*?/(selfsubjectreviews|leases/\w+|semaphores/db|leaserequests|permits)(?:\?fieldValidation\S*)?$", log, re.MULTILINE)
+    assert sorted(what for _, what in requests[:4]) == ["leases/a", "leases/b", "selfsubjectreviews", "semaphores/db"], log
+    assert [method for method, _ in requests[4:]] == ["POST"] * 3, log
 
 
 @pytest.mark.main

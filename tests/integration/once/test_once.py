@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 import signal
 
 import pytest
@@ -54,6 +55,23 @@ def test_replicas_try_in_turn_until_one_succeeds_and_the_others_run_nothing(worl
     once.kondctl("reset")
     assert [runs(once, "--key", "v1") for _ in range(2)] == [True, False]
     assert operator.metrics()['konductor_waiting{kind="Once"}'] == 0
+
+
+def test_a_recorded_success_needs_no_operator_and_no_claim_until_it_is_reset(world: World, ns: str, operator: Operator) -> None:
+    once = Primitive(world, ns, ONCE).create()
+    assert runs(once, "--key", "v1")
+    wait_for("the success is recorded", lambda: not once.open_claims())
+    operator.kill()
+    skipped = once.kondctl("run", "-v", "--key", "v1", "--", "echo", "it runs")
+    assert not skipped.stdout
+    assert 'the run for the key "v1" succeeded at ' in skipped.stderr
+    assert re.findall(r"\b(?:GET|POST|PATCH|DELETE) /", skipped.stderr) == ["GET /"]
+    once.api.patch(ns, ONCE.plural, once.name, {"spec": {"resets": [{"key": "v1", "since": "2027-01-01T00:00:00Z"}]}})
+    with once.run("again", "--key", "v1") as again:
+        wait_for("it asks with a claim", once.open_claims)
+        operator.start()
+        variables(again)
+        end_with(again, 0)
 
 
 def test_a_success_that_is_reported_while_no_operator_runs_is_recorded(world: World, ns: str, operator: Operator) -> None:

@@ -7,6 +7,8 @@
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -216,6 +218,30 @@ TEST(ClaimOrder, names_the_place_in_line) {
   json shared = widget;
   shared["spec"]["allowedNamespaces"]["from"] = "All";
   EXPECT_EQ(describe_queue_position(list, kind, shared, "uid-c", now), "") << "others may wait in other namespaces";
+}
+
+TEST(FindDone, trusts_only_a_verdict_on_a_stored_state_and_a_known_spec) {
+  core::Plan done;
+  done.verdicts.push_back({0, core::VerdictKind::satisfied, {}, "it succeeded\nyesterday", 0});
+  const auto find = [](const Result<core::Plan>& plan, const char* known_field = "size") {
+    auto kind = widget_kind();
+    kind.decide = [plan](const core::Observation&) { return plan; };
+    ClaimRequest request;
+    request.kind = &kind;
+    request.primitive = {"team", "q"};
+    request.claim = {"team", "new"};
+    const auto known = std::make_shared<const json>(json{{"properties", {{known_field, json::object()}}}});
+    return find_done(request, core::parse_primitive(std::make_shared<const json>(widget)).value(), {known, {}, {}}, {});
+  };
+  EXPECT_THAT(find(done), testing::Optional(testing::MatchesRegex("it succeeded[^\n]+yesterday")));
+  EXPECT_EQ(find(done, "colour"), std::nullopt);
+  EXPECT_EQ(find(std::unexpected(Error{Errc::invalid, "a newer state", 0})), std::nullopt);
+  core::Plan unstored = done;
+  unstored.state = "{}";
+  EXPECT_EQ(find(unstored), std::nullopt);
+  core::Plan granted = done;
+  granted.verdicts.front().kind = core::VerdictKind::grant;
+  EXPECT_EQ(find(granted), std::nullopt);
 }
 
 }  // namespace

@@ -36,6 +36,26 @@ TEST(ClaimMachine, creates_and_watches_until_granted) {
   EXPECT_LT(world.elapsed(), seconds{21});
 }
 
+TEST(ClaimMachine, creates_no_claim_for_work_that_is_done) {
+  ClaimWorld world(true);
+  world.settings.find_done = [](const auto&, const auto&) { return std::optional<std::string>("it has succeeded"); };
+  const ClaimOutcome outcome = world.run();
+  EXPECT_TRUE(outcome.is_done_already);
+  EXPECT_THAT(outcome.message, testing::EndsWith(": it has succeeded"));
+  EXPECT_THAT(world.sent, ElementsAre("GET widgets"));
+}
+
+TEST(ClaimMachine, lets_no_cache_answer_whether_work_is_done) {
+  ClaimWorld world(true);
+  const auto first_read = [&] {
+    return ClaimMachine(world.request, world.settings, {}).resume(Woken{}, {}).send.at(0);
+  };
+  EXPECT_FALSE(first_read().must_be_current);
+  EXPECT_THAT(first_reads(world.request), Contains(first_read().request));
+  world.settings.find_done = [](const auto&, const auto&) { return std::optional<std::string>(); };
+  EXPECT_TRUE(first_read().must_be_current);
+}
+
 TEST(ClaimMachine, names_its_pod_as_owner) {
   ClaimWorld world(true, true);
   EXPECT_EQ(world.run().code, ExitCode::done);
