@@ -55,12 +55,13 @@ constexpr konductor_flag limit_flag = integer_flag("permits", "N", limit_help, "
 constexpr konductor_flag per_key_flag =
     integer_flag("per-key", "N", "Number of permits for each key; every new claim then needs --key",
                  "spec.perKey.permits", 1, max_permits);
-constexpr konductor_flag when_busy_flag = string_flag(
-    "when-busy", "POLICY",
-    "Queue (default), KeepNewest or Replace: what a new claim does to older ones of its key; implies --per-key",
-    "spec.perKey.whenBusy");
+constexpr konductor_flag when_busy_flag = string_flag("when-busy", "POLICY",
+                                                      "Queue (default), KeepNewest or Replace: what a new claim does "
+                                                      "to older ones of its key; --per-key is then 1 by default",
+                                                      "spec.perKey.whenBusy");
 constexpr konductor_flag order_flag =
-    string_flag("order", "ORDER", "Age (default), or Turns: the key with the fewest permits is next; implies --per-key",
+    string_flag("order", "ORDER",
+                "Age (default), or Turns: the key with the fewest permits is next; --per-key is then 1 by default",
                 "spec.perKey.order");
 constexpr konductor_flag create_flags[] = {required(limit_flag), per_key_flag,      when_busy_flag,
                                            order_flag,           order::aging_flag, order::max_priority_flag};
