@@ -72,6 +72,7 @@ std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requir
   if (!is_between_reasons) workloads_[key].obstacle = obstacle_of(workload, explanation);
   if (!explanation.event) return std::nullopt;
   const PlanEvent& event = *explanation.event;
+  if (is_passing(workload, requirements, event, now.mono)) return std::nullopt;
   // The annotation shows that this wait has been reported. A new leader must not repeat the Event of every workload.
   if (!event.warning && workload.annotation(waiting_annotation) == annotation_text(event)) return event;
   const bool is_published = publish(key, event, now, explanation.progress);
@@ -81,6 +82,20 @@ std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requir
       for (const auto& other : parts_.view.work_order().tied_with(workload, requirement)) publish(other, event, now);
   }
   return event;
+}
+
+/// A workload with several locks often waits only briefly for its next lock. That is not worth two writes, so a new
+/// reason for the wait is reported only when the annotation has been out of date for that long.
+bool Reporter::is_passing(const Workload& workload, const Requirements& requirements, const PlanEvent& event,
+                          kube::MonoTime now) {
+  const std::string_view reported = workload.annotation(waiting_annotation);
+  const bool is_outdated = event.reason == core::waiting_reason && reported != annotation_text(event) &&
+                           std::ranges::count_if(requirements.all, &Requirement::is_held) > 1;
+  const auto due =
+      workloads_[workload.key()].outdated.since(is_outdated ? reported : "", now) + parts_.settings.brief_wait;
+  if (!is_outdated || reported.empty() || now >= due) return false;
+  parts_.due.add(workload.key(), due);
+  return true;
 }
 
 void Reporter::promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now) {

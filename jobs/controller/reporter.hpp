@@ -45,6 +45,7 @@ class Reporter {
  private:
   struct PerWorkload {
     StateTimer late_warning;           // since when Explanation::late_warning has been the same
+    StateTimer outdated;               // since when the waiting_annotation has been out of date
     std::set<std::size_t> published;   // hashes of the reasons and messages of Events
     std::optional<Obstacle> obstacle;  // why it is blocked, for the metrics
     std::string refused_state;         // resourceVersion and message at the last Event about a refused start
@@ -56,6 +57,8 @@ class Reporter {
     kube::Pacer warnings;  // separate, so that many waiting workloads displace no Warning
   };
 
+  bool is_passing(const Workload& workload, const Requirements& requirements, const core::PlanEvent& event,
+                  kube::MonoTime now);
   void promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now);
   void update_cycle(const std::string& key, const std::vector<std::string>& cycle);
   bool take_event_slot(const std::string& ns, bool is_warning, kube::MonoTime now);

@@ -365,5 +365,25 @@ TEST(WorkloadMachine, starts_jobs_when_a_primitive_opens_that_grants_nothing) {
   EXPECT_EQ(about(bench.only()), "PATCH jobs/nightly");
 }
 
+TEST(SeveralLocks, report_their_first_reason_at_once_and_a_later_one_only_if_it_lasts) {
+  const JobObject job{.labels = {{"sync.konductor.io/wait", "true"}},
+                      .annotations = {{jobs::for_annotation, "widget/w, widget/x"}}};
+  KeptTicket ticket{.phase = "Pending", .reason = "Waiting", .message = "first"};
+  JobBench bench;
+  bench.start({job.object()}, {ticket.object()});
+  bench.work();
+  EXPECT_THAT(bench.notes, testing::ElementsAre("Waiting: widget w: first"));
+  for (const char* message : {"second", "third"}) {
+    ticket.message = message;
+    ++ticket.rv;
+    bench.ticket(ticket.object());
+    bench.work();
+    EXPECT_EQ(bench.notes.size() + bench.events.size(), 2U);
+    bench.pass(jobs::MachineSettings{}.brief_wait / 2);
+  }
+  bench.work();
+  EXPECT_THAT(bench.notes, testing::ElementsAre("Waiting: widget w: first", "Waiting: widget w: third"));
+}
+
 }  // namespace
 }  // namespace konductor::test

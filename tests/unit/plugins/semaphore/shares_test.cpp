@@ -128,7 +128,7 @@ class SemaphoreShares : public ::testing::TestWithParam<bool> {
   double share_of_long_work(std::int64_t work, std::uint64_t seed) {
     auto usage = run({{.tenant = 'a', .work = work}, {.tenant = 'b', .work = work / 10}}, 20 * work, seed);
     const std::int64_t used = usage['a'].permit_time + usage['b'].permit_time;
-    EXPECT_EQ(used, 6 * 20 * work) << "no permit is idle";
+    EXPECT_EQ(used, work * 6 * 20) << "no permit is idle";
     for (const Names& names : {world_.holders(), world_.waiting()})
       for (const auto& name : names) world_.release(name);
     return 100.0 * static_cast<double>(usage['a'].permit_time) / static_cast<double>(used);
@@ -230,7 +230,7 @@ TEST_P(SemaphoreShares, no_tenant_starves_in_random_worlds) {
     for (const char tenant : {'a', 'b', 'c', 'd'})
       all.push_back({tenant, static_cast<int>(dice.from(1, 4)), dice.from(10, 30) * second, dice.from(1, 4)});
     for (const auto& [tenant, used] : run(all, 4 * max_deferral, seed))
-      EXPECT_LE(used.longest_gap, max_deferral + 5 * 33 * second) << "seed " << seed << ", tenant " << tenant;
+      EXPECT_LE(used.longest_gap, max_deferral + second * 5 * 33) << "seed " << seed << ", tenant " << tenant;
   }
 }
 
