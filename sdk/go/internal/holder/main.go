@@ -2,6 +2,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -9,7 +10,9 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -29,6 +32,9 @@ var (
 	read      = flag.Bool("read", false, "share the lock with other readers")
 	fail      = flag.Bool("fail", false, "let the work fail")
 	times     = flag.Int("times", 1, "how often to take units")
+	callers   = flag.Int("callers", 1, "how many goroutines take units")
+	ownKeys   = flag.Bool("own-keys", false, "give each caller its number as its key")
+	charge    = flag.Int("charge", 0, "how many units to charge after each call")
 	pause     = flag.Duration("pause", 0, "pause the rate instead")
 	header    = flag.String("retry-after", "", "pause the rate for this value of the header instead")
 	key       = flag.String("key", "", "key of the claim")
@@ -128,6 +134,20 @@ func take(ctx context.Context, rate konductor.RateLimit) error {
 	if *header != "" {
 		return rate.PauseRetryAfter(ctx, *header)
 	}
+	failures := make([]error, *callers)
+	var running sync.WaitGroup
+	for number := range *callers {
+		own := rate
+		if *ownKeys {
+			own = rate.Key(strconv.Itoa(number))
+		}
+		running.Go(func() { failures[number] = call(ctx, own) })
+	}
+	running.Wait()
+	return cmp.Or(failures...)
+}
+
+func call(ctx context.Context, rate konductor.RateLimit) error {
 	takeN := rate.TryN
 	if *wait {
 		takeN = rate.WaitN
@@ -136,7 +156,12 @@ func take(ctx context.Context, rate konductor.RateLimit) error {
 		if err := takeN(ctx, *count); err != nil {
 			return err
 		}
-		printLine(time.Now(), 0, "")
+		at := time.Now()
+		remainder, err := rate.Charge(ctx, *charge)
+		if err != nil {
+			return err
+		}
+		printLine(at, 0, strconv.Itoa(remainder))
 	}
 	return nil
 }
