@@ -156,7 +156,8 @@ def test_a_caller_that_gives_up_leaves_no_claim_and_no_thread(fake):
     until(lambda: not queue.waiting and set(threading.enumerate()) <= before)
 
 
-def test_a_blocked_loop_delays_nobody_and_uses_no_expired_unit(fake):
+def test_a_blocked_loop_delays_nobody_and_uses_no_expired_unit(fake, monkeypatch):
+    monkeypatch.setattr("kondctl._rate_batches.USE_WITHIN", 0)  # so that the test sleeps for only a second
     scarce(fake, burst=2)
     rate = kondctl.rate_limit("llm")
 

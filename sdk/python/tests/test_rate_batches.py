@@ -9,9 +9,9 @@ from dataclasses import dataclass, field
 import pytest
 
 from kondctl import _rate_batches as batches
-from kondctl._rate_batches import Batch, Stock
+from kondctl._rate_batches import Batch, Grant, Request, Stock
 
-TWO = Stock(batches=(Batch(2, expires=10), Batch(5, expires=11)))
+TWO = Stock(batches=(Batch(2, expires=10, void=10), Batch(5, expires=11, void=11)))
 
 
 @pytest.mark.parametrize(
@@ -25,16 +25,23 @@ TWO = Stock(batches=(Batch(2, expires=10), Batch(5, expires=11)))
     ],
 )
 def test_takes_the_oldest_units_that_have_not_expired(count, now, rest, expires):
-    assert batches.take(TWO, count, now) == (Stock(tuple(rest), calls=1, units=count, run=1), expires)
+    left = tuple(Batch(units, until, until) for units, until in rest)
+    assert batches.take(TWO, count, now, now) == (Stock(left, calls=1, units=count, run=1), expires)
 
 
-def test_a_batch_expires_a_second_after_its_grant():
-    assert batches.after_grant(TWO, 7, granted=10.5, throttled=3).batches == ((5, 11), (7, 11.5))
+def test_a_batch_expires_a_second_after_its_grant() -> None:
+    assert batches.after_grant(TWO, Grant(7, asked=2, seen=10.5, throttled=3)).batches == ((5, 11, 11), (7, 11.5, 11.5))
+
+
+@pytest.mark.parametrize(("called", "now", "is_served"), [(9, 14.9, True), (11.4, 14.9, True), (9, 15, False), (11.5, 11.5, False)])
+def test_only_a_call_that_began_in_time_has_five_seconds_from_the_request(called: float, now: float, is_served: bool) -> None:
+    stock = batches.after_grant(Stock(), Grant(1, asked=10, seen=10.5))
+    assert (batches.take(stock, 1, called, now) is not None) == is_served
 
 
 @pytest.mark.parametrize(("count", "now"), [(8, 9.5), (6, 10), (1, 11)])
 def test_takes_nothing_if_too_few_units_are_fresh(count, now):
-    assert batches.take(TWO, count, now) is None
+    assert batches.take(TWO, count, now, now) is None
 
 
 def used(calls, units=None, run=10_000, **more):
@@ -62,7 +69,27 @@ SIZES = {
 
 @pytest.mark.parametrize(("stock", "need", "now", "size"), SIZES.values(), ids=SIZES)
 def test_batch_size(stock, need, now, size):
-    assert batches.batch_size(stock, need, now) == size
+    assert batches.next_request(stock, [need], now) == Request(size, may_wait=True)
+
+
+CROWDS = {
+    "all callers try at once": (Stock(), [1] * 1000, Request(1000, may_wait=False)),
+    "different counts": (Stock(), [3, 500, 1], Request(504, may_wait=False)),
+    "the batch covers them anyway": (used(8), [1] * 16, Request(16, may_wait=True)),
+    "only whole calls below a refusal": (Stock(ceiling=10, ceiling_expires=60), [4, 4, 4, 1], Request(8, may_wait=False)),
+    "no more than any burst": (Stock(), [10**9, 1], Request(10**9, may_wait=True)),
+    "after a denied sum": (batches.without_demand(Stock()), [1] * 1000, Request(1, may_wait=True)),
+    "after a refused sum": (batches.after_refusal(Stock(), 1000, 0), [1] * 1000, Request(1, may_wait=True)),
+    "then a young run doubles": (used(8, run=8, tries_sum=False), [1] * 1000, Request(16, may_wait=True)),
+    "but only for callers that wait": (used(1, 4000, run=1, tries_sum=False), [4000, 1], Request(4001, may_wait=True)),
+    "and not at a slow rate": (used(1, throttled=1, tries_sum=False), [1] * 1000, Request(1, may_wait=True)),
+    "a new run tries again": (batches.at_first_caller(batches.without_demand(used(8)), 1), [1, 1], Request(2, may_wait=False)),
+}
+
+
+@pytest.mark.parametrize(("stock", "waiting", "wanted"), CROWDS.values(), ids=CROWDS)
+def test_request_for_several_callers(stock: Stock, waiting: list[int], wanted: Request) -> None:
+    assert batches.next_request(stock, waiting, 0) == wanted
 
 
 @pytest.mark.parametrize(("now", "run"), [(0.9, 50), (1, 0)])
@@ -77,6 +104,7 @@ class World:
     rate: float
     burst: int
     latency: float = 0.05  # before a claim arrives
+    wakes_late: bool = False  # a caller that has waited uses its units at the last moment
     full_at: float = 0  # of the bucket
     line_free_at: float = 0
     granted: int = 0
@@ -98,26 +126,40 @@ class World:
             called, need = caller(now)
             yield (now := called)
             stock = batches.at_first_caller(stock, now)
-            while not (taken := batches.take(stock, need, now)):
-                size = batches.batch_size(stock, need, now)
+            while not (taken := batches.take(stock, need, called, now)):
+                request = batches.next_request(stock, [need], now)
                 yield (now := now + self.latency)
-                stock, now = self.draw(stock, size, need, now, lateness())
+                stock, now = self.draw(stock, request, need, now, lateness())
                 yield now
-            stock = taken[0]
+            stock, void = taken
+            if self.wakes_late and now > called:
+                yield (now := void)
             self.taken.append((now, need, number))
             self.longest_wait = max(self.longest_wait, now - called)
 
-    def draw(self, stock, size, need, now, late):
+    def serve_crowd(self, callers: int) -> float:
+        """All callers of one process wait for one unit. Returns when the last one is served."""
+        stock, now = Stock(), 0.0
+        for waiting in range(callers, 0, -1):
+            while not (taken := batches.take(stock, 1, 0, now)):
+                stock, now = self.draw(stock, batches.next_request(stock, [1] * waiting, now), 1, now + self.latency, 0)
+            stock = taken[0]
+        return now
+
+    def draw(self, stock, request, need, now, late):
+        size = request.size
         self.claims += 1
         if size > self.burst:
             return batches.after_refusal(stock, size, now), now
         turn = max(now, self.line_free_at, self.full_at - (self.burst - size) / self.rate)
+        if turn > now and not request.may_wait:
+            return batches.without_demand(stock), now
         if size > need and turn > now + batches.PATIENCE:
             self.line_free_at = max(self.line_free_at, now + batches.PATIENCE)
             return batches.without_demand(stock), now + batches.PATIENCE
         self.line_free_at, self.full_at = turn, max(self.full_at, turn) + size / self.rate
         self.granted += size
-        return batches.after_grant(stock, size, turn + late, turn - now), turn + late
+        return batches.after_grant(stock, Grant(size, now - self.latency, turn + late, turn - now)), turn + late
 
     def units(self, process=None, since=0):
         return sum(count for at, count, who in self.taken if at >= since and process in (None, who))
@@ -135,11 +177,12 @@ def every(seconds, count=1, begin=0):
     return lambda now: (max(now + seconds, begin), count)
 
 
+@pytest.mark.parametrize("wakes_late", [False, True])
 @pytest.mark.parametrize("seed", range(60))
-def test_no_span_has_more_than_the_bound(seed):
+def test_no_span_has_more_than_the_bound(seed, wakes_late):
     """One caller after the other stops in the middle of a batch. Then all go on at the same moment."""
     chance = random.Random(seed)
-    world = World(rate=chance.choice([10, 50]), burst=chance.choice([1, 8, 20]), latency=0.01)
+    world = World(rate=chance.choice([10, 50]), burst=chance.choice([1, 8, 20]), latency=0.01, wakes_late=wakes_late)
     late, most, apart = chance.choice([0, 0, 5]), chance.choice([1, 1, world.burst]), chance.choice([0.1, 0.3, 2])
     processes = chance.randint(1, 30)
 
@@ -148,7 +191,7 @@ def test_no_span_has_more_than_the_bound(seed):
         return lambda now: (max(now, next(times)), chance.randint(1, most))
 
     world.run(map(hoarder, range(processes)), processes * apart + 10, lambda: chance.uniform(0, late))
-    assert 0 < world.most_above_rate() <= world.burst + world.rate * (late + 1)
+    assert 0 < world.most_above_rate() <= world.burst + world.rate * (6 if wakes_late else late + 1)
 
 
 @pytest.mark.parametrize("count", [1, 70])
@@ -200,3 +243,16 @@ def test_a_process_that_comes_late_gets_its_share():
 def test_a_slow_login_does_not_keep_the_batches_small():
     world = World(rate=500, burst=1000, latency=1.5).run([every(0)], 100)
     assert world.units(since=70) >= 300 * 30
+
+
+@pytest.mark.parametrize(("burst", "most_claims"), [(1000, 1), (999, 12)])
+def test_a_crowd_at_a_full_bucket_needs_few_claims(burst: int, most_claims: int) -> None:
+    world = World(rate=10, burst=burst)
+    world.serve_crowd(1000)
+    assert world.claims <= most_claims
+
+
+@pytest.mark.parametrize(("rate", "burst"), [(1, 1), (1, 1000), (10, 1), (10, 1000), (50, 100), (500, 200)])
+def test_a_crowd_at_an_empty_bucket_gets_the_rate(rate: int, burst: int) -> None:
+    world = World(rate, burst, latency=0.01, full_at=burst / rate)
+    assert world.serve_crowd(1000) <= 1.15 * 1000 / rate + 1

@@ -23,6 +23,7 @@ from harness.world import BUILD, ROOT, Client, World, wait_for
 pytestmark = pytest.mark.usefixtures("operator")
 
 LIFETIME = 1  # of a batch, in seconds
+USE_WITHIN = 5  # seconds from the request of a batch, for a caller that has waited for it
 PROGRAM = """
 import os, sys, kondctl
 
@@ -137,7 +138,7 @@ def test_a_frozen_process_does_not_use_the_grant_that_came_meanwhile(world: Worl
         python.send_signal(signal.SIGSTOP)
         rate.edit(limit=1)
         until_waiting(rate, 0)
-        time.sleep(3 * LIFETIME)  # kondctl has two of them to see the grant
+        time.sleep(USE_WITHIN)  # kondctl sees the grant at least a LIFETIME before this is over
         python.send_signal(signal.SIGCONT)
         until_waiting(rate, 1)
         assert not python.has_answered()

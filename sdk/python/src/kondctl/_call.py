@@ -9,6 +9,7 @@ import threading
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from datetime import timedelta
+from typing import TYPE_CHECKING
 
 from . import _channel
 from ._child import Child, Event, log, now
@@ -24,6 +25,9 @@ from ._errors import (
     error_for,
 )
 from ._remarks import ended
+
+if TYPE_CHECKING:
+    import asyncio
 
 start: Callable[[Command], Child] = _channel.start  # `testing` replaces it
 
@@ -71,10 +75,14 @@ class Call:
     def is_finishing(self) -> bool:
         return self._is_finishing
 
+    @property
+    def has_begun(self) -> bool:
+        return self._has_begun
+
     def answer(self) -> Event:
         """Asks, and waits for the grant, or for the end of a verb that holds nothing. Call `end` unless it raises."""
         try:
-            while not self._advance():
+            while not self.advance():
                 self._child.wait(self._seconds_to_answer())
             return self._answer()
         except BaseException:
@@ -83,8 +91,8 @@ class Call:
 
     async def answer_async(self) -> Event:
         try:
-            while not self._advance():
-                await self._wait_async(self._seconds_to_answer())
+            while not self.advance():
+                await self.wait_async(self._seconds_to_answer())
             return self._answer()
         except BaseException:
             await self.end_async()
@@ -99,15 +107,54 @@ class Call:
 
         cancelled = None
         try:
-            while not self._advance():
+            while not self.advance():
                 try:
-                    await self._wait_async(self._seconds_to_answer())
+                    await self.wait_async(self._seconds_to_answer())
                 except CancelledError as error:
                     cancelled, self._answer_by = error, min(self._answer_by, now() + _PATIENCE)
         except BaseException:
             self.close()
             raise
         return cancelled
+
+    def advance(self) -> bool:
+        """Begins the command, reads, and keeps the timeout if kondctl does not. Returns whether there is an answer."""
+        with self._lock:
+            is_late = now() >= self._answer_by
+            if not self._has_ended() and not self._has_begun:
+                self._child.begin()
+                self._has_begun = True
+                self._read()
+            if is_late and not (self._grant or self._ended):
+                self._child.give_up(kills=False)  # it may still withdraw the claim
+                why = "the timeout is over, and kondctl does not answer; a claim may stay until its TTL is over"
+                self._ended = ended(Timeout.exit_code, f"{self.command}: {why}")
+            return bool(self._grant or self._ended)
+
+    def outcome(self) -> Event | Error:
+        """The answer, once `advance` has returned True."""
+        if self._grant:
+            return self._grant
+        if self._refusal:
+            return self._refusal
+        assert self._ended
+        if code := self._ended["exitCode"]:
+            message = self._ended.get("message") or f"{self.command}: kondctl exited with {code}"
+            return error_for(code, message, self.command.kind, self._ended.get("retryAfter"))
+        if self.command.verb == "hold":
+            return Error(f"{self.command}: kondctl ended without a grant")
+        return self._ended
+
+    async def wait_async(self, seconds: float) -> None:
+        """Returns when there may be a new event, or after `seconds`."""
+        import asyncio  # only programs that use it pay for the import
+
+        woken = asyncio.Event()
+        unwatch = self._child.watch(woken.set)
+        try:
+            await until_set(woken, seconds)
+        finally:
+            unwatch()
 
     def has_stale_grant(self) -> bool:
         """Whether a Window may have closed since the grant, while this process was frozen or its loop was blocked."""
@@ -176,6 +223,9 @@ class Call:
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
         return self._child.watch(callback)
 
+    def listen(self, callback: Callable[[], object]) -> None:
+        self._child.listen(callback)
+
     def finish(self, succeeded: bool = False) -> None:
         """Lets kondctl release or withdraw the claim, and does not wait for that."""
         with self._lock:
@@ -206,7 +256,7 @@ class Call:
             self.finish(succeeded and self.loss() is None)
             while not self._has_ended() and now() < limit:
                 try:
-                    await self._wait_async(limit - now())
+                    await self.wait_async(limit - now())
                 except CancelledError as error:
                     cancelled = error
             self._kill_if_stuck()
@@ -228,48 +278,14 @@ class Call:
     def _seconds_to_answer(self) -> float:
         return min(self._answer_by - now(), _LONGEST_WAIT)
 
-    def _advance(self) -> bool:
-        """Begins the command, reads, and keeps the timeout if kondctl does not. Returns whether there is an answer."""
-        with self._lock:
-            is_late = now() >= self._answer_by
-            if not self._has_ended() and not self._has_begun:
-                self._child.begin()
-                self._has_begun = True
-                self._read()
-            if is_late and not (self._grant or self._ended):
-                self._child.give_up(kills=False)  # it may still withdraw the claim
-                why = "the timeout is over, and kondctl does not answer; a claim may stay until its TTL is over"
-                self._ended = ended(Timeout.exit_code, f"{self.command}: {why}")
-            return bool(self._grant or self._ended)
-
     def _has_ended(self) -> bool:
         self._read()
         return self._ended is not None
 
     def _answer(self) -> Event:
-        if self._grant:
-            return self._grant
-        if self._refusal:
-            raise self._refusal
-        assert self._ended
-        if code := self._ended["exitCode"]:
-            message = self._ended.get("message") or f"{self.command}: kondctl exited with {code}"
-            raise error_for(code, message, self.command.kind, self._ended.get("retryAfter"))
-        if self.command.verb == "hold":
-            raise Error(f"{self.command}: kondctl ended without a grant")
-        return self._ended
-
-    async def _wait_async(self, seconds: float) -> None:
-        import asyncio  # only programs that use it pay for the import
-
-        woken = asyncio.Event()
-        timer = asyncio.get_running_loop().call_later(seconds, woken.set)
-        unwatch = self._child.watch(woken.set)
-        try:
-            await woken.wait()
-        finally:
-            unwatch()
-            timer.cancel()
+        if isinstance(outcome := self.outcome(), Error):
+            raise outcome
+        return outcome
 
     def _read(self) -> None:
         with self._lock:
@@ -325,6 +341,18 @@ class Call:
         if self._ended is None:
             log.warning("%s: kondctl did not end in time; a claim may stay until its TTL is over", self.command)
             self._child.give_up(kills=True)
+
+
+async def until_set(woken: asyncio.Event, seconds: float) -> None:
+    """Waits for at most `seconds`, and clears the Event."""
+    import asyncio  # only programs that use it pay for the import
+
+    timer = asyncio.get_running_loop().call_later(seconds, woken.set)
+    try:
+        await woken.wait()
+    finally:
+        timer.cancel()
+    woken.clear()
 
 
 def run(command: Command) -> Event:

@@ -77,6 +77,9 @@ class Channel:
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
         return self._server.watch(self._inbox, callback)
 
+    def listen(self, callback: Callable[[], object]) -> None:
+        self._server.listen(self._inbox, callback)
+
     def finish(self, succeeded: bool) -> None:
         self._server.finish(self._inbox, succeeded)
 

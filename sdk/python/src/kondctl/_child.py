@@ -62,6 +62,9 @@ class Child(Protocol):
     def watch(self, callback: Callable[[], object]) -> Callable[[], None]:
         """Makes the running event loop call back when `read` may have something. Returns what ends that."""
 
+    def listen(self, callback: Callable[[], object]) -> None:
+        """As `watch`, but until `close`, and without a loop. Any thread may call back, with `shared_lock` held."""
+
     def finish(self, succeeded: bool) -> None:
         """Says that the work, or the wait, has ended. `ended` follows."""
 

@@ -54,6 +54,9 @@ class Process:
 
         return unwatch
 
+    def listen(self, callback: Callable[[], object]) -> None:
+        raise NotImplementedError("no `status` runs in the background")
+
     def finish(self, succeeded: bool) -> None:
         self._pipes.send_signal(signal.SIGTERM)
         self._pipes.stdin.close()

@@ -15,7 +15,7 @@ from datetime import timedelta
 from typing import Any, Unpack, cast
 
 from . import _status
-from ._call import report_async, run
+from ._call import report_async, run, until_set
 from ._child import now
 from ._command import (
     NO_WAIT,
@@ -31,7 +31,7 @@ from ._command import (
 )
 from ._errors import Busy, Timeout, UsageError
 from ._keys import with_keys
-from ._rate_line import Ticket, drop_stocks, line_for
+from ._rate_line import Line, Ticket, drop_stocks, line_for
 from ._retry_after import parse_retry_after, seconds_from
 
 _LONGEST_SLEEP = 3600.0  # seconds; timers refuse infinity
@@ -58,8 +58,9 @@ class RateLimit:
         if taking.is_done_at_once():
             return
         woken = threading.Event()
-        with taking.in_line(woken.set):
+        with taking.in_line(woken.set) as line:
             while not taking.is_done():
+                line.draw_soon()
                 woken.wait(taking.seconds_left())
                 woken.clear()
 
@@ -76,14 +77,10 @@ class RateLimit:
         if taking.is_done_at_once():
             return
         loop, woken = asyncio.get_running_loop(), asyncio.Event()
-        with taking.in_line(wake):
+        with taking.in_line(wake) as line:
             while True:  # waits at least once, so that tasks go on in the order in which they were woken
-                timer = loop.call_later(taking.seconds_left(), woken.set)
-                try:
-                    await woken.wait()
-                finally:
-                    timer.cancel()
-                woken.clear()
+                loop.call_soon(line.draw_soon)  # the other tasks that are ready join first, and so share the claim
+                await until_set(woken, taking.seconds_left())
                 if taking.is_done():
                     return
 
@@ -247,11 +244,11 @@ class _Taking:
         return self._count == 0 or self._line.take_now(self._count)
 
     @contextlib.contextmanager
-    def in_line(self, wake: Callable[[], object]) -> Iterator[None]:
+    def in_line(self, wake: Callable[[], object]) -> Iterator[Line]:
         self._ticket = Ticket(self._count, self._blocking, wake)
         try:
             self._line.join(self._ticket)
-            yield
+            yield self._line
         finally:
             self._line.leave(self._ticket)
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import bisect
 import copy
+import functools
 import itertools
+import math
 import threading
 import weakref
 from collections import deque
@@ -13,6 +15,7 @@ from dataclasses import dataclass, field, replace
 
 from . import _call
 from . import _rate_batches as batches
+from ._background import Background, background
 from ._child import Event, now
 from ._command import Command
 from ._errors import Busy, Refused, UsageError
@@ -26,8 +29,9 @@ class Ticket:
     count: int
     blocking: bool
     wake: Callable[[], object]  # called once there is an outcome, by any thread
-    outcome: float | Exception | None = None  # a float: it has its units, and they expire at this time
+    outcome: float | Exception | None = None  # a float: it has its units, and they are void at this time
     number: int = field(default_factory=itertools.count().__next__)
+    called: float = field(default_factory=now)
 
 
 @dataclass
@@ -36,6 +40,8 @@ class _Draw:
 
     size: int
     first: Ticket  # of the line, when the request began
+    is_try: bool  # it does not wait for the rate
+    asked: float = field(default_factory=now)
     call: _call.Call | None = None
     waits_since: float | None = None
     reason: str = ""  # why it waits
@@ -44,18 +50,19 @@ class _Draw:
 
 
 class Line:
-    """Serves callers in the order in which they come. While any waits, a thread draws one batch after the other.
+    """Serves callers in the order in which they come. While any waits, a Background draws one batch after the other.
 
-    That thread hands out the units itself, so a caller whose event loop is blocked delays nobody.
+    The Background hands out the units itself, so a caller whose event loop is blocked delays nobody.
     """
 
-    def __init__(self, command: Command) -> None:
+    def __init__(self, command: Command, background: Background) -> None:
         self.command = command
+        self._background = background
         self._lock = threading.Lock()  # for all below. A Call's lock comes first, so no Call is used under this one
         self._stock = batches.Stock()
         self._tickets: deque[Ticket] = deque()  # without an outcome, by number
         self._present: set[Ticket] = set()  # also those that have an outcome, and have not woken up yet
-        self._has_thread = False
+        self._is_drawing = False  # a draw is under way, or will begin
         self._draw: _Draw | None = None
         self._checked = 0  # larger tickets need `_check_sizes`; 0 until the operator has answered a draw
         self._is_checking = False  # it runs, or will
@@ -63,7 +70,7 @@ class Line:
     def take_now(self, count: int) -> bool:
         """Takes units of the stock, if it has enough and nobody waits."""
         with self._lock:
-            return not self._present and self._take(count) is not None
+            return not self._present and self._take(count, now()) is not None
 
     def delays_tries(self) -> bool:
         """Whether a caller that does not block would get its answer only after callers that do.
@@ -74,7 +81,7 @@ class Line:
             return not self.reason() and any(one.blocking for one in self._tickets)
 
     def join(self, ticket: Ticket) -> None:
-        """Call `leave` afterwards, also if this raises."""
+        """Call `draw_soon` before you wait. Call `leave` afterwards, also if this raises."""
         with self._lock:
             if ticket in self._present:  # it woke up too late for its units, and keeps its turn
                 ticket.outcome = None
@@ -86,10 +93,18 @@ class Line:
             if not ticket.blocking and self._draw and self._draw.reason:
                 self._answer(ticket, Busy(self._draw.reason))
             self._serve()
-            if self._tickets and not self._has_thread:
-                threading.Thread(target=self._draw_for_all, name=f"kondctl {self.command}", daemon=True).start()
-                self._has_thread = True
             self._check_soon([ticket])
+
+    def draw_soon(self) -> None:
+        with self._lock:
+            if not self._tickets or self._is_drawing:
+                return
+            try:
+                self._background.soon(self._begin_draw)
+                self._is_drawing = True
+            except RuntimeError as error:  # no thread can start
+                for ticket in list(self._tickets):
+                    self._answer(ticket, copy.copy(error))
 
     def leave(self, ticket: Ticket) -> None:
         with self._lock:
@@ -103,11 +118,14 @@ class Line:
     def drop_stock(self) -> None:
         with self._lock:
             self._stock = replace(batches.without_demand(self._stock), batches=())
+            for ticket in self._present:
+                if isinstance(ticket.outcome, float):
+                    ticket.outcome = -math.inf
 
     def is_idle(self) -> bool:
         """Whether a new Line would serve the next caller as well."""
         with self._lock:
-            return not self._present and not self._has_thread and now() >= self._stock.granted + batches.LIFETIME
+            return not self._present and not self._is_drawing and now() >= self._stock.granted + batches.LIFETIME
 
     def reason(self) -> str:
         """Why callers wait, as far as kondctl has said."""
@@ -116,116 +134,116 @@ class Line:
 
     # With the lock:
 
-    def _take(self, count: int) -> float | None:
-        taken = batches.take(self._stock, count, now())
+    def _take(self, count: int, called: float) -> float | None:
+        taken = batches.take(self._stock, count, called, now())
         if taken is None:
             return None
-        self._stock, expires = taken
-        return expires
+        self._stock, void = taken
+        return void
 
     def _serve(self) -> None:
-        while self._tickets and (expires := self._take(self._tickets[0].count)) is not None:
-            self._answer(self._tickets[0], expires)
+        while self._tickets and (void := self._take(self._tickets[0].count, self._tickets[0].called)) is not None:
+            self._answer(self._tickets[0], void)
 
     def _answer(self, ticket: Ticket, outcome: float | Exception) -> None:
         self._tickets.remove(ticket)
         ticket.outcome = outcome
         ticket.wake()
 
+    def _serve_between_draws(self) -> bool:
+        """Returns whether the callers that are left need another draw."""
+        self._serve()
+        self._is_drawing = bool(self._tickets)
+        if not self._is_drawing:
+            self._checked = 0  # the burst may change
+        return self._is_drawing
+
     def _check_soon(self, tickets: Iterable[Ticket], fits: int = 0) -> None:
         self._checked = max(self._checked, fits)
         if self._checked and not self._is_checking and any(one.count > self._checked for one in tickets):
-            check = threading.Timer(batches.CYCLE, self._check_sizes)  # most callers are served by then
-            check.daemon = True
-            check.start()
+            self._background.later(batches.CYCLE, self._check_sizes)  # most callers are served by then
             self._is_checking = True
 
     def _on_failure(self, draw: _Draw, error: Exception) -> None:
         first = draw.first
         has_spare = draw.size > first.count
-        if draw.is_withdrawn or (has_spare and isinstance(error, Busy)):
-            self._stock = batches.without_demand(self._stock)
-        elif has_spare and isinstance(error, Refused | UsageError):
+        if has_spare and not draw.is_withdrawn and isinstance(error, Refused | UsageError):
             self._stock = batches.after_refusal(self._stock, draw.size, now())
+        elif draw.is_withdrawn or (has_spare and isinstance(error, Busy)) or (draw.is_try and first.blocking):
+            self._stock = batches.without_demand(self._stock)
         else:
             # These callers would get the same answer.
             for ticket in [one for one in self._tickets if one.blocking == first.blocking and one.count >= first.count]:
                 self._answer(ticket, copy.copy(error))
 
-    # Without the lock:
+    # Without the lock. The Background runs these, and callers run only `_withdraw_if_useless`:
 
-    def _draw_for_all(self) -> None:
-        while draw := self._next_draw():
-            try:
-                self._draw_one(draw)
-            except Exception as error:  # noqa: BLE001 (the callers raise it)
-                with self._lock:
-                    self._on_failure(draw, error)
-
-    def _next_draw(self) -> _Draw | None:
+    def _begin_draw(self) -> None:
         with self._lock:
-            self._serve()
-            if self._tickets:
-                first = self._tickets[0]
-                self._draw = _Draw(batches.batch_size(self._stock, first.count, now()), first)
-            else:
-                self._draw, self._has_thread = None, False
-                self._checked = 0  # the burst may change
-            return self._draw
+            if self._draw or not self._serve_between_draws():  # after a KeyboardInterrupt this step can come twice
+                return
+            first = self._tickets[0]
+            size, may_wait = batches.next_request(self._stock, [one.count for one in self._tickets], now())
+            draw = self._draw = _Draw(size, first, is_try=not (may_wait and first.blocking))
+        command = self._command_for(size, waits=not draw.is_try)
+        draw.call = _call.Call(command, functools.partial(self._on_event, draw))
+        self._background.ask(draw.call, functools.partial(self._on_answer, draw))
+        self._withdraw_if_useless()  # the caller may have left while kondctl started
 
-    def _draw_one(self, draw: _Draw) -> None:
+    def _command_for(self, count: int, *, waits: bool) -> Command:
+        return replace(self.command, flags={**self.command.flags, "count": count, "wait": waits or None})
+
+    def _on_event(self, draw: _Draw, event: Event) -> None:
         def on_overdue() -> None:
             draw.is_overdue = True
             self._withdraw_if_useless()
 
-        def on_event(event: Event) -> None:
-            if event["event"] != "waiting" or draw.is_withdrawn or not draw.first.blocking:
-                return
-            with self._lock:
-                draw.reason = event["message"]
-                self._check_soon(self._tickets, fits=draw.size)
-                for ticket in [one for one in self._tickets if not one.blocking]:
-                    self._answer(ticket, Busy(draw.reason))
-            if draw.waits_since is None:
-                draw.waits_since = event["now"]
-                patience.start()
+        if event["event"] != "waiting" or draw.is_withdrawn or draw.is_try:
+            return
+        with self._lock:
+            draw.reason = event["message"]
+            self._check_soon(self._tickets, fits=draw.size)
+            for ticket in [one for one in self._tickets if not one.blocking]:
+                self._answer(ticket, Busy(draw.reason))
+        if draw.waits_since is None:
+            draw.waits_since = event["now"]
+            self._background.later(batches.PATIENCE, on_overdue)
 
-        patience = threading.Timer(batches.PATIENCE, on_overdue)  # a daemon, as the thread that makes it
-        flags = {**self.command.flags, "count": draw.size, "wait": draw.first.blocking or None}
-        draw.call = _call.Call(replace(self.command, flags=flags), on_event)
-        try:
-            self._withdraw_if_useless()  # the caller may have left while kondctl started
-            granted = draw.call.answer()["now"]  # kondctl's time: this process may have been frozen since
-        finally:
-            patience.cancel()
-        throttled = 0 if draw.waits_since is None else granted - draw.waits_since
+    def _on_answer(self, draw: _Draw, answer: Event | Exception) -> None:
         with self._lock:
             self._draw = None
-            self._stock = batches.after_grant(self._stock, draw.size, granted, throttled)
-            self._serve()
-            self._check_soon(self._tickets, fits=draw.size)
-        draw.call.end()
+            if isinstance(answer, Exception):
+                self._on_failure(draw, answer)
+            else:
+                seen = answer["now"]  # kondctl's time: this process may have been frozen since
+                throttled = 0 if draw.waits_since is None else seen - draw.waits_since
+                self._stock = batches.after_grant(self._stock, batches.Grant(draw.size, draw.asked, seen, throttled))
+                self._serve()
+                self._check_soon(self._tickets, fits=draw.size)
+            if self._serve_between_draws():
+                self._background.soon(self._begin_draw)
 
     def _check_sizes(self) -> None:
         """Refuses the callers that ask for more than the burst, long before their turn.
 
         A workload may not be allowed to read the burst, so a claim that does not wait asks for their units.
         """
-        while count := self._next_to_check():
-            try:
-                outcome = _call.run(replace(self.command, flags={**self.command.flags, "count": count}))["now"]
-            except Exception as error:  # noqa: BLE001 (if it lasts, the callers get it in their turn)
-                outcome = error
-            with self._lock:
-                if isinstance(outcome, Refused | UsageError):
-                    for ticket in [one for one in self._tickets if one.count >= count]:
-                        self._answer(ticket, copy.copy(outcome))
-                else:
-                    self._checked = max(self._checked, count)
-                if not isinstance(outcome, Exception):
-                    self._stock = batches.after_grant(self._stock, count, outcome, 0)
-                self._serve()
-            self._withdraw_if_useless()
+        if count := self._next_to_check():
+            call = _call.Call(self._command_for(count, waits=False))
+            self._background.ask(call, functools.partial(self._on_check, count, now()))
+
+    def _on_check(self, count: int, asked: float, answer: Event | Exception) -> None:
+        with self._lock:
+            if isinstance(answer, Refused | UsageError):
+                for ticket in [one for one in self._tickets if one.count >= count]:
+                    self._answer(ticket, copy.copy(answer))
+            else:  # if another error lasts, the callers get it in their turn
+                self._checked = max(self._checked, count)
+            if not isinstance(answer, Exception):
+                self._stock = batches.after_grant(self._stock, batches.Grant(count, asked, answer["now"]))
+            self._serve()
+        self._withdraw_if_useless()
+        self._background.soon(self._check_sizes)
 
     def _next_to_check(self) -> int | None:
         """Leaves out the count of the first ticket, which the draw checks."""
@@ -252,15 +270,15 @@ _SWEEP_AFTER = 1024  # new Lines
 
 
 def line_for(command: Command, *, for_tries: bool = False) -> Line:
-    # After gevent or eventlet has patched `threading`, the lock of an earlier Line would block all greenlets.
-    lines, key = _lines().setdefault(_call.start, {}), (*command.words(), for_tries, threading.Lock)
+    drawer = background()
+    lines, key = _lines().setdefault(_call.start, {}), (*command.words(), for_tries, drawer)
     if line := lines.get(key):
         return line
     if next(_made) % _SWEEP_AFTER == 0:  # a program may use ever new keys
         for words, old in lines.copy().items():
             if old.is_idle():
                 lines.pop(words, None)
-    return lines.setdefault(key, Line(command))
+    return lines.setdefault(key, Line(command, drawer))
 
 
 def drop_stocks(paused: Command) -> None:

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
 from ._child import Event, log, now
-from ._errors import NotInstalled, UsageError
+from ._errors import Error, NotInstalled, UsageError
 from ._mark import marked_environment
 from ._pipes import Pipes
 from ._remarks import Remarks, ended, parse
@@ -27,6 +27,7 @@ type Waker = Callable[[], object]
 _LONGEST_LINE = 65536  # bytes
 # Seconds after which a thread reads by itself. The thread that polls for all may be held up in a signal handler.
 _LONGEST_SLEEP = 1.0
+_LONGEST_POLL = 3600.0  # seconds
 
 
 @dataclass(eq=False)
@@ -55,6 +56,8 @@ class Server:
         self._is_retired = False  # it gets no more calls, and ends with its last one
         self._waiters: dict[Waker, int] = {}  # the threads that wait. The first one polls
         self._loops: dict[AbstractEventLoop, set[Waker]] = {}  # the calls that each one watches
+        self._listened: set[Inbox] = set()  # of the calls for which no thread or loop waits
+        self._reader: Inbox | None = None  # of the thread that reads for those calls. It gets only `ended`
         self._pipes.start([*words, "serve", f"--parent-pid={os.getpid()}"], holds=True, env=marked_environment())
 
     def begin(self, inbox: Inbox, subject: str, request: dict[str, object]) -> bool:
@@ -91,6 +94,10 @@ class Server:
         with self._lock:
             self.finish(inbox, succeeded=False)
             self._inboxes.pop(inbox.id, None)
+            self._listened.discard(inbox)
+            if self._reader and not self._listened:
+                reader, self._reader = self._reader, None
+                _deliver(reader, ended(0, ""))
             self._close_if_unused()
 
     def retire(self) -> None:
@@ -183,6 +190,18 @@ class Server:
                 wake()
         return unwatch
 
+    def listen(self, inbox: Inbox, callback: Waker) -> None:
+        with self._lock:
+            if self._reader is None and not inbox.has_ended:
+                self._last_id += 1
+                reader = Inbox(self._last_id)
+                threading.Thread(target=self._read_for_listeners, args=[reader], name="kondctl reader", daemon=True).start()
+                self._reader = self._inboxes[reader.id] = reader  # so the pipes stay open while the thread polls
+            self._listened.add(inbox)
+            inbox.wakers.add(callback)
+            if inbox.events:
+                callback()
+
     # With the lock:
 
     def _send(self, line: bytes) -> None:
@@ -220,6 +239,19 @@ class Server:
             self._pipes.close()
 
     # Without the lock:
+
+    def _read_for_listeners(self, reader: Inbox) -> None:
+        try:
+            while not reader.has_ended and not self._pipes.is_inherited:
+                self.wait(reader, _LONGEST_POLL)
+        finally:
+            with self._lock:
+                if self._reader is reader:  # the calls that are left would never get an answer
+                    self._reader = None
+                    for inbox in self._listened:
+                        _deliver(inbox, ended(Error.exit_code, "the thread that reads kondctl's output has stopped"))
+                reader.has_ended = True
+                self.forget(reader)
 
     def _on_room(self, loop: AbstractEventLoop) -> None:
         with self._lock:

@@ -89,6 +89,12 @@ class Player:
                 self._wake()
         return unwatch
 
+    def listen(self, callback: Callable[[], object]) -> None:
+        with self._lock:
+            self._wake = callback
+            if self._events:
+                callback()
+
     def finish(self, succeeded: bool) -> None:
         with self._lock:
             if not self.has_ended:
