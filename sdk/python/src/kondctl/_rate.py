@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any, Unpack, cast
 
-from . import _status
+from . import _rate_charges, _status
 from ._call import report_async, run, until_set
 from ._child import now
 from ._command import (
@@ -31,11 +31,11 @@ from ._command import (
 )
 from ._errors import Busy, Timeout, UsageError
 from ._keys import with_keys
+from ._rate_charges import LARGEST_CHARGE
 from ._rate_line import Line, Ticket, drop_stocks, line_for
 from ._retry_after import parse_retry_after, seconds_from
 
 _LONGEST_SLEEP = 3600.0  # seconds; timers refuse infinity
-_LARGEST_CHARGE = 1_000_000_000
 _LONGEST_PAUSE = 744 * 3600.0  # seconds; no maxPause is longer
 
 
@@ -90,14 +90,15 @@ class RateLimit:
         With a key, the total and the key each count as many as fit, and the result is the larger rest.
         It does not wait for the rate, but may put it into debt. Units that were drawn stay valid. 0 does nothing.
         `timeout` is for the operator's answer, by default 10 s. If none comes, the units count at most once.
+        Concurrent charges share a claim. For that, a charge can be delayed by a tenth of `timeout`, and at most by 1 s.
         """
-        command = self._charging(count, timeout)
-        return int(run(command).get("remainder", 0)) if count else 0
+        units, command = _charged_units(count), self._charging(timeout)
+        return _rate_charges.charge(command, units) if units else 0
 
     async def charge_async(self, count: int, *, timeout: Duration | None = None) -> int:
         """As `charge`. A cancellation is raised only after the answer, because the units are spent."""
-        command = self._charging(count, timeout)
-        return int((await report_async(command)).get("remainder", 0)) if count else 0
+        units, command = _charged_units(count), self._charging(timeout)
+        return await _rate_charges.charge_async(command, units) if units else 0
 
     def pause(self, seconds: Duration | bytes) -> None:
         """Makes the RateLimit grant nothing for so long, or nothing to this object's key. It needs `maxPause`.
@@ -173,11 +174,8 @@ class RateLimit:
         flags = {"count": self._count, "wait": self._blocking or None, "timeout": self._timeout}
         return replace(self._command, flags={**self._command.flags, **flags})
 
-    def _charging(self, count: int, timeout: Duration | None) -> Command:
-        if (units := _units(count)) > _LARGEST_CHARGE:
-            raise UsageError(f"count must be at most {_LARGEST_CHARGE}, not {units}")
-        flags = {"count": units, "timeout": timeout_of(timeout) or None}
-        return replace(self._command, verb="charge", flags={**self._command.flags, **flags})
+    def _charging(self, timeout: Duration | None) -> Command:
+        return replace(self._command, verb="charge", flags={**self._command.flags, "timeout": timeout_of(timeout) or None})
 
     def _pausing(self, given: Duration | bytes) -> Command | None:
         """Returns None if the time is already over."""
@@ -276,6 +274,12 @@ def _units(count: int) -> int:
     if isinstance(count, bool) or not hasattr(count, "__index__") or operator.index(count) < 0:
         raise UsageError(f"count must be a whole number of at least 0, not {count!r}")
     return operator.index(count)
+
+
+def _charged_units(count: int) -> int:
+    if (units := _units(count)) > LARGEST_CHARGE:
+        raise UsageError(f"count must be at most {LARGEST_CHARGE}, not {units}")
+    return units
 
 
 def _would_run_later(function: object) -> TypeError:
