@@ -1,4 +1,7 @@
-"""`kondctl.rate_limit` of the Python SDK. Its policy, and threads and tasks, are tested in sdk/python/tests."""
+"""`kondctl.rate_limit` of the Python SDK, and the claims that callers share in both SDKs.
+
+The policy, and threads and tasks, are tested in sdk/python/tests.
+"""
 from __future__ import annotations
 
 import contextlib
@@ -12,6 +15,10 @@ import time
 from collections.abc import Iterator
 
 import pytest
+from conformance import sharing
+from conformance.play import play
+from conformance.scenarios import Scenario
+from conformance.stage import Clients
 from harness.credentials import Kubeconfig
 from harness.kinds import RATE_LIMIT, phase
 from harness.primitive import Primitive
@@ -25,7 +32,7 @@ pytestmark = pytest.mark.usefixtures("operator")
 LIFETIME = 1  # of a batch, in seconds
 USE_WITHIN = 5  # seconds from the request of a batch, for a caller that has waited for it
 PROGRAM = """
-import os, sys, kondctl
+import asyncio, os, sys, threading, kondctl
 
 def take(*count, **options):
     try:
@@ -38,6 +45,15 @@ def in_child(function):
     if pid := os.fork():
         return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
     os._exit(function())
+
+async def crawl(keys):
+    rates = (kondctl.rate_limit(sys.argv[1], namespace=sys.argv[2], key=key) for key in range(keys))
+    tasks = asyncio.gather(*(rate.take_async() for rate in rates))
+    await asyncio.sleep(0)  # the tasks join their lines
+    await asyncio.sleep(0)  # the lines begin to draw
+    input()  # blocks the loop until the test continues
+    tasks.cancel()
+    return threading.active_count()
 
 for line in sys.stdin:
     print(eval(line), flush=True)
@@ -143,3 +159,18 @@ def test_a_frozen_process_does_not_use_the_grant_that_came_meanwhile(world: Worl
         until_waiting(rate, 1)
         assert not python.has_answered()
         python.kill()
+
+
+def test_waiting_keys_share_two_threads(world: World, ns: str) -> None:
+    rate = Primitive(world, ns, RATE_LIMIT).create(limit=0, perKey={"limit": 1})
+    with taker(world, ns) as python:
+        python.begin("asyncio.run(crawl(20))")
+        until_waiting(rate, 20)
+        assert python("continue") == "3"  # with the main thread
+        until_waiting(rate, 0)
+
+
+@pytest.mark.parametrize("client", ["python", "asyncio", "go"])
+@pytest.mark.parametrize("scenario", sharing.SCENARIOS, ids=lambda scenario: scenario.__name__)
+def test_callers_share_claims(world: World, clients: Clients, client: str, scenario: Scenario) -> None:
+    play(world, scenario, client, clients[client], RATE_LIMIT)
