@@ -33,6 +33,7 @@ type Client struct {
 	reads     sync.Map // see readShared
 	rateLines sync.Map // a *rateLine for each lineID
 	sweeps    sync.Map // a *sweep for each scope
+	charges   chargeQueues
 
 	mu     sync.Mutex // for access
 	access accessHistory

@@ -50,6 +50,7 @@ type ticketAnswer struct {
 type draw struct {
 	size     int
 	first    *ticket // of the line, when the request began
+	isTry    bool    // it does not wait for the rate
 	ctx      context.Context
 	withdraw context.CancelFunc
 	ended    chan struct{}
@@ -60,7 +61,7 @@ type draw struct {
 	isOverdue   bool
 }
 
-func (d *draw) isInLine() bool { return d.isBlocked && d.first.wait && d.ctx.Err() == nil }
+func (d *draw) isInLine() bool { return d.isBlocked && !d.isTry && d.ctx.Err() == nil }
 
 func (c *Client) rateLine(id lineID, rate primitive) *rateLine {
 	if line, found := c.rateLines.Load(id); found {
@@ -205,7 +206,7 @@ func (l *rateLine) dropStock() {
 func (l *rateLine) drawForAll(d *draw) {
 	for d != nil {
 		current := d
-		r := l.rate.withUnits(d.size).request(d.first.wait)
+		r := l.rate.withUnits(d.size).request(!d.isTry)
 		r.onWaiting = func(why error, reason string) { l.onWaiting(current, why, reason) }
 		granted, err := r.take(d.ctx)
 
@@ -224,7 +225,7 @@ func (l *rateLine) onWaiting(d *draw, why error, reason string) {
 	d.why = why
 	d.isBlocked = reason != "" && reason != reasonQueued
 	l.turnAwayLocked()
-	if why == errNoOperator || d.inLineSince != 0 {
+	if why == errNoOperator || d.isTry || d.inLineSince != 0 {
 		return
 	}
 	d.inLineSince = clock.Now()
@@ -249,10 +250,10 @@ func (l *rateLine) concludeLocked(d *draw, granted clock.Instant, err error) {
 		l.stock.add(d.size, granted, 0)
 	case err == nil:
 		l.stock.add(d.size, granted, granted.Sub(d.inLineSince))
-	case d.ctx.Err() != nil, hasSpare && errors.Is(err, ErrBusy):
-		l.stock.forgetDemand()
-	case hasSpare && exceedsLimit(err):
+	case d.ctx.Err() == nil && hasSpare && exceedsLimit(err):
 		l.stock.noteTooLarge(d.size, clock.Now())
+	case d.ctx.Err() != nil, hasSpare && errors.Is(err, ErrBusy), d.isTry && d.first.wait:
+		l.stock.forgetDemand()
 	default: // these callers would get the same answer
 		l.failLocked(err, func(t *ticket) bool { return t.wait == d.first.wait && t.n >= d.first.n })
 	}
@@ -267,8 +268,12 @@ func (l *rateLine) nextDrawLocked() *draw {
 		return nil
 	}
 	l.idle.Stop()
-	first := l.tickets[0]
-	l.draw = &draw{size: l.stock.batchSize(first.n, clock.Now()), first: first, why: errDrawUnderWay, ended: make(chan struct{})}
+	first, waiting := l.tickets[0], make([]int, len(l.tickets))
+	for i, t := range l.tickets {
+		waiting[i] = t.n
+	}
+	size, mayWait := l.stock.nextRequest(waiting, clock.Now())
+	l.draw = &draw{size: size, first: first, isTry: !mayWait || !first.wait, why: errDrawUnderWay, ended: make(chan struct{})}
 	l.draw.ctx, l.draw.withdraw = context.WithCancel(context.WithoutCancel(first.ctx))
 	return l.draw
 }

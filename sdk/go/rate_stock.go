@@ -14,6 +14,7 @@ const (
 	batchPatience   = time.Second            // a batch that is not just what the first caller needs waits this long for the rate
 	ceilingLifetime = time.Minute            // the burst may have been raised after this time
 	callsPerSpare   = 4                      // units never come back, so a run must have so many calls for each call that a batch foresees
+	largestBurst    = 1_000_000_000
 )
 
 type batch struct {
@@ -22,7 +23,8 @@ type batch struct {
 }
 
 // A stock has the units of a RateLimit that a process has drawn, and decides how many it draws next.
-// It reads no clock. The rules are those of the SDK for Python.
+// It reads no clock. The rules are those of the SDK for Python, except that no event loop can delay a goroutine, so a
+// caller that has waited gets no more time for its units.
 type stock struct {
 	batches []batch // the oldest first
 
@@ -31,7 +33,8 @@ type stock struct {
 	granted      clock.Instant
 	throttled    time.Duration // how long that grant waited for the rate
 
-	run int64 // calls since the last pause
+	run       int64 // calls since the last pause
+	hasFailed bool  // a request of this run has failed
 
 	// A workload may not be allowed to read the burst, so refusals tell it.
 	ceiling        int
@@ -59,25 +62,53 @@ func (s *stock) take(n int, now clock.Instant) (expires clock.Instant, ok bool) 
 // noteFirstCaller records that a caller comes while no other waits. If the last batch has expired, a new run begins.
 func (s *stock) noteFirstCaller(now clock.Instant) {
 	if now >= s.granted.Add(batchLifetime) {
-		s.run = 0
+		s.run, s.hasFailed = 0, false
 	}
 }
 
-// batchSize returns how many units to ask for, if the stock is too small for a call that needs so many.
-// That is never less than need, because the rest of the stock may expire before the grant.
-func (s *stock) batchSize(need int, now clock.Instant) int {
+// nextRequest returns what to ask for, if the stock is too small for the first of the waiting callers, who need these
+// counts. The size is never less than the first count, because the rest of the stock may expire before the grant.
+//
+// A full bucket serves all callers at once. Their sum must not wait for the rate, because it would delay the first
+// caller and all other processes. If the sum is denied, the batches follow the pace of the callers.
+func (s *stock) nextRequest(waiting []int, now clock.Instant) (size int, mayWait bool) {
+	need, most := waiting[0], largestBurst
+	if now < s.ceilingExpires {
+		most = s.ceiling
+	}
+	size = need
+	if calls := s.callsInACycle(now); calls > 0 {
+		upToMost := func(units float64) int { return int(min(units, float64(most))) }
+		unitsOf := func(calls float64) float64 { return calls * float64(s.units) / float64(s.calls) }
+		spare := min(calls-1, float64(s.run/callsPerSpare))
+		foreseen := float64(need) + min(unitsOf(spare), spare*float64(need))
+		size = max(upToMost(foreseen), sumUpTo(waiting, upToMost(unitsOf(calls))), need)
+	}
+	if everybody := sumUpTo(waiting, most); !s.hasFailed && everybody > size {
+		return everybody, false
+	}
+	return size, true
+}
+
+// callsInACycle returns for how many calls the next batch should last, or 0 if no recent call tells that.
+func (s *stock) callsInACycle(now clock.Instant) float64 {
 	if s.calls == 0 || now >= s.granted.Add(batchLifetime) {
-		return need
+		return 0
 	}
 	cycle, calls := max(s.throttled+now.Sub(s.granted), time.Millisecond), float64(s.calls)
 	// The root favours small batches, so that processes which compete for the rate arrive at equal shares.
-	next := min(math.Round(calls*batchCycle.Seconds()/cycle.Seconds()+math.Sqrt(calls)), 2*calls)
-	spare := min(next-1, float64(s.run/callsPerSpare))
-	size := int(min(float64(need)+min(spare*float64(s.units)/calls, spare*float64(need)), math.MaxInt32))
-	if now < s.ceilingExpires {
-		return max(need, min(size, s.ceiling))
+	return min(math.Round(calls*batchCycle.Seconds()/cycle.Seconds()+math.Sqrt(calls)), 2*calls)
+}
+
+// sumUpTo returns the sum of as many of the first counts as fit into most.
+func sumUpTo(counts []int, most int) (sum int) {
+	for _, n := range counts {
+		if n > most-sum {
+			break
+		}
+		sum += n
 	}
-	return size
+	return sum
 }
 
 func (s *stock) add(size int, granted clock.Instant, throttled time.Duration) {
@@ -87,8 +118,8 @@ func (s *stock) add(size int, granted clock.Instant, throttled time.Duration) {
 
 // noteTooLarge records that a batch of this size is more than the burst.
 func (s *stock) noteTooLarge(size int, now clock.Instant) {
-	s.ceiling, s.ceilingExpires = size/2, now.Add(ceilingLifetime)
+	s.ceiling, s.ceilingExpires, s.hasFailed = size/2, now.Add(ceilingLifetime), true
 }
 
 // forgetDemand starts small again: the rate was too slow for the last batch size, or its callers were.
-func (s *stock) forgetDemand() { s.calls, s.units = 0, 0 }
+func (s *stock) forgetDemand() { s.calls, s.units, s.hasFailed = 0, 0, true }

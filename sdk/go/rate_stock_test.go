@@ -2,6 +2,7 @@ package konductor
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -28,7 +29,7 @@ func TestStockHandsOutOnlyUnitsOfTheLastSecond(t *testing.T) {
 				units = units[n:]
 				continue
 			}
-			size := s.batchSize(n, now)
+			size, _ := s.nextRequest([]int{n}, now)
 			if size < n {
 				t.Fatalf("seed %d: a batch of %d for a call that needs %d", seed, size, n)
 			}
@@ -59,10 +60,41 @@ func TestBatchSizeFollowsTheDemand(t *testing.T) {
 		"burst is known":       {stock{run: 1000, calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 1, 30, ms},
 		"need above the burst": {stock{run: 1000, calls: 100, units: 100, ceiling: 30, ceilingExpires: 1 << 40}, 50, 50, ms},
 		"burst was known":      {stock{run: 1000, calls: 100, units: 100, ceiling: 30}, 1, 200, ms},
-		"largest count":        {stock{run: 1000, calls: 2, units: 1 << 31}, 1 << 30, 1<<31 - 1, ms},
+		"largest count":        {stock{run: 1000, calls: 2, units: 1 << 31}, 1 << 29, largestBurst, ms},
 	} {
-		if got := c.stock.batchSize(c.need, clock.Instant(c.after)); got != c.want {
+		if got, mayWait := c.stock.nextRequest([]int{c.need}, clock.Instant(c.after)); got != c.want || !mayWait {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestRequestForSeveralCallers(t *testing.T) {
+	ones := func(n int) []int { return slices.Repeat([]int{1}, n) }
+	var denied, refused, renewed stock
+	denied.forgetDemand()
+	refused.noteTooLarge(1000, 0)
+	renewed.forgetDemand()
+	renewed.noteFirstCaller(clock.Instant(batchLifetime))
+	for name, c := range map[string]struct {
+		stock   stock
+		waiting []int
+		size    int
+		mayWait bool
+	}{
+		"all callers try at once":          {stock{}, ones(1000), 1000, false},
+		"different counts":                 {stock{}, []int{3, 500, 1}, 504, false},
+		"the batch covers them anyway":     {stock{run: 1000, calls: 8, units: 8}, ones(16), 16, true},
+		"only whole calls below a refusal": {stock{ceiling: 10, ceilingExpires: 1 << 40}, []int{4, 4, 4, 1}, 8, false},
+		"no more than any burst":           {stock{}, []int{largestBurst, 1}, largestBurst, true},
+		"after a denied sum":               {denied, ones(1000), 1, true},
+		"after a refused sum":              {refused, ones(1000), 1, true},
+		"then a young run doubles":         {stock{run: 8, calls: 8, units: 8, hasFailed: true}, ones(1000), 16, true},
+		"but only for callers that wait":   {stock{run: 1, calls: 1, units: 4000, hasFailed: true}, []int{4000, 1}, 4001, true},
+		"and not at a slow rate":           {stock{run: 1000, calls: 1, units: 1, throttled: time.Second, hasFailed: true}, ones(1000), 1, true},
+		"a new run tries again":            {renewed, ones(2), 2, false},
+	} {
+		if size, mayWait := c.stock.nextRequest(c.waiting, 0); size != c.size || mayWait != c.mayWait {
+			t.Errorf("%s: got %d, %v, want %d, %v", name, size, mayWait, c.size, c.mayWait)
 		}
 	}
 }
@@ -76,7 +108,7 @@ func TestRunOfCallsWastesAtMostAQuarter(t *testing.T) {
 		drawn := 0
 		for range calls {
 			for _, ok := s.take(1, now); !ok; _, ok = s.take(1, now) {
-				size := s.batchSize(1, now)
+				size, _ := s.nextRequest([]int{1}, now)
 				s.add(size, now, 0)
 				drawn += size
 			}

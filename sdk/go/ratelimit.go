@@ -102,22 +102,32 @@ func outlast(ctx context.Context) (context.Context, context.CancelFunc) {
 //
 // Charge returns [ErrRefused] if n is negative, or if the RateLimit has no spec.maxDebt. It waits ten seconds for the
 // operator's answer, or longer by [WithWaitTimeout]. If that time ends, the units were counted once or not at all.
+// Concurrent charges share a claim. For that, a charge can be delayed by up to a second.
 //
 // The units are spent, so Charge also counts them if ctx has ended, and then returns no error for that.
 // It continues for at most ten seconds after the end of ctx.
 func (l RateLimit) Charge(ctx context.Context, n int) (remainder int, err error) {
-	r := l.withField("charge", int64(n)).request(false)
+	r := l.request(false)
 	if n < 0 || n > largestCharge {
 		r.refuse(because(ErrRefused, "n is %d, and a charge must be from 0 to %d", n, largestCharge))
 	}
-	if n == 0 && r.invalid == nil {
-		return 0, nil
+	if r.invalid != nil {
+		return 0, l.named(r.invalid)
 	}
-	if r.waitTimeout < patience { // a short wait for units must not lose charges
-		r.waitTimeout = 0
+	if n == 0 {
+		return 0, nil
 	}
 	ctx, cancel := outlast(ctx)
 	defer cancel()
+	return l.client.charges.charge(ctx, chargeID{l.id, r.waitTimeout}, n, l.sendCharge)
+}
+
+// sendCharge makes one claim for n units.
+func (l RateLimit) sendCharge(ctx context.Context, n int) (remainder int, err error) {
+	r := l.withField("charge", int64(n)).request(false)
+	if r.waitTimeout < patience { // a short wait for units must not lose charges
+		r.waitTimeout = 0
+	}
 	err = r.ask(ctx, func(_ context.Context, g grant) error {
 		g.stopWatching()
 		remainder = g.state.Status.Remainder
