@@ -9,12 +9,13 @@ import (
 )
 
 const (
-	batchLifetime   = time.Second            // from its grant. The bound in docs/sdk/python.md rests on it
-	batchCycle      = 400 * time.Millisecond // waiting for a batch and using it up should take this long
-	batchPatience   = time.Second            // a batch that is not just what the first caller needs waits this long for the rate
-	ceilingLifetime = time.Minute            // the burst may have been raised after this time
-	callsPerSpare   = 4                      // units never come back, so a run must have so many calls for each call that a batch foresees
-	largestBurst    = 1_000_000_000
+	batchLifetime     = time.Second            // from its grant. The bound in docs/sdk/python.md rests on it
+	batchCycle        = 400 * time.Millisecond // waiting for a batch and using it up should take this long
+	batchPatience     = time.Second            // a batch that is not just what the first caller needs waits this long for the rate
+	ceilingLifetime   = time.Minute            // the burst may have been raised after this time
+	callsPerSpare     = 4                      // units never come back, so a run must have so many calls for each call that a batch foresees
+	grantsBeforeSpare = 4                      // a crowd that comes only once needs fewer grants, and must leave no units unused
+	largestBurst      = 1_000_000_000
 )
 
 type batch struct {
@@ -34,6 +35,7 @@ type stock struct {
 	throttled    time.Duration // how long that grant waited for the rate
 
 	run       int64 // calls since the last pause
+	grants    int64 // in this run
 	hasFailed bool  // a request of this run has failed
 
 	// A workload may not be allowed to read the burst, so refusals tell it.
@@ -62,7 +64,7 @@ func (s *stock) take(n int, now clock.Instant) (expires clock.Instant, ok bool) 
 // noteFirstCaller records that a caller comes while no other waits. If the last batch has expired, a new run begins.
 func (s *stock) noteFirstCaller(now clock.Instant) {
 	if now >= s.granted.Add(batchLifetime) {
-		s.run, s.hasFailed = 0, false
+		s.run, s.grants, s.hasFailed = 0, 0, false
 	}
 }
 
@@ -80,7 +82,10 @@ func (s *stock) nextRequest(waiting []int, now clock.Instant) (size int, mayWait
 	if calls := s.callsInACycle(now); calls > 0 {
 		upToMost := func(units float64) int { return int(min(units, float64(most))) }
 		unitsOf := func(calls float64) float64 { return calls * float64(s.units) / float64(s.calls) }
-		spare := min(calls-1, float64(s.run/callsPerSpare))
+		var spare float64
+		if s.grants >= grantsBeforeSpare {
+			spare = min(calls-1, float64(s.run/callsPerSpare))
+		}
 		foreseen := float64(need) + min(unitsOf(spare), spare*float64(need))
 		size = max(upToMost(foreseen), sumUpTo(waiting, upToMost(unitsOf(calls))), need)
 	}
@@ -113,6 +118,7 @@ func sumUpTo(counts []int, most int) (sum int) {
 
 func (s *stock) add(size int, granted clock.Instant, throttled time.Duration) {
 	s.batches = append(s.batches, batch{size, granted.Add(batchLifetime)})
+	s.grants++
 	s.calls, s.units, s.granted, s.throttled = 0, 0, granted, throttled
 }
 

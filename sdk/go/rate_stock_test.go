@@ -62,6 +62,7 @@ func TestBatchSizeFollowsTheDemand(t *testing.T) {
 		"burst was known":      {stock{run: 1000, calls: 100, units: 100, ceiling: 30}, 1, 200, ms},
 		"largest count":        {stock{run: 1000, calls: 2, units: 1 << 31}, 1 << 29, largestBurst, ms},
 	} {
+		c.stock.grants = c.stock.run
 		if got, mayWait := c.stock.nextRequest([]int{c.need}, clock.Instant(c.after)); got != c.want || !mayWait {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
@@ -83,7 +84,8 @@ func TestRequestForSeveralCallers(t *testing.T) {
 	}{
 		"all callers try at once":          {stock{}, ones(1000), 1000, false},
 		"different counts":                 {stock{}, []int{3, 500, 1}, 504, false},
-		"the batch covers them anyway":     {stock{run: 1000, calls: 8, units: 8}, ones(16), 16, true},
+		"the batch covers them anyway":     {stock{run: 1000, grants: 100, calls: 8, units: 8}, ones(16), 16, true},
+		"the last callers of a crowd":      {stock{run: 990, grants: 3, calls: 900, units: 900}, ones(10), 10, true},
 		"only whole calls below a refusal": {stock{ceiling: 10, ceilingExpires: 1 << 40}, []int{4, 4, 4, 1}, 8, false},
 		"no more than any burst":           {stock{}, []int{largestBurst, 1}, largestBurst, true},
 		"after a denied sum":               {denied, ones(1000), 1, true},

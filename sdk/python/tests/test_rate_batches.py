@@ -44,8 +44,8 @@ def test_takes_nothing_if_too_few_units_are_fresh(count, now):
     assert batches.take(TWO, count, now, now) is None
 
 
-def used(calls, units=None, run=10_000, **more):
-    return Stock(calls=calls, units=units or calls, granted=0, run=run, **more)
+def used(calls, units=None, run=10_000, grants=100, **more):
+    return Stock(calls=calls, units=units or calls, granted=0, run=run, grants=grants, **more)
 
 
 SIZES = {
@@ -76,6 +76,7 @@ CROWDS = {
     "all callers try at once": (Stock(), [1] * 1000, Request(1000, may_wait=False)),
     "different counts": (Stock(), [3, 500, 1], Request(504, may_wait=False)),
     "the batch covers them anyway": (used(8), [1] * 16, Request(16, may_wait=True)),
+    "the last callers of a crowd": (used(900, run=990, grants=3), [1] * 10, Request(10, may_wait=True)),
     "only whole calls below a refusal": (Stock(ceiling=10, ceiling_expires=60), [4, 4, 4, 1], Request(8, may_wait=False)),
     "no more than any burst": (Stock(), [10**9, 1], Request(10**9, may_wait=True)),
     "after a denied sum": (batches.without_demand(Stock()), [1] * 1000, Request(1, may_wait=True)),
@@ -94,7 +95,8 @@ def test_request_for_several_callers(stock: Stock, waiting: list[int], wanted: R
 
 @pytest.mark.parametrize(("now", "run"), [(0.9, 50), (1, 0)])
 def test_a_pause_ends_the_run(now, run):
-    assert batches.at_first_caller(used(8, run=50), now).run == run
+    stock = batches.at_first_caller(used(8, run=50, grants=50), now)
+    assert (stock.run, stock.grants) == (run, run)
 
 
 @dataclass

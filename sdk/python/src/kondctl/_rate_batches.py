@@ -18,6 +18,7 @@ CYCLE = 0.4  # waiting for a batch and using it up should take this long
 PATIENCE = 1.0  # a batch that is not just what the first caller needs waits this long for the rate
 CEILING_LIFETIME = 60.0  # the burst may have been raised after this time
 CALLS_PER_SPARE = 4  # units never come back, so a run must have so many calls for each call that a batch foresees
+GRANTS_BEFORE_SPARE = 4  # a crowd that comes only once needs fewer grants, and must leave no units unused
 LARGEST_BURST = 1_000_000_000
 
 
@@ -50,6 +51,7 @@ class Stock:
     throttled: float = 0.0  # how long that grant waited for the rate; without the time of logins and requests
 
     run: int = 0  # calls since the last pause
+    grants: int = 0  # in this run
     tries_sum: bool = True  # no request of this run has failed
 
     # A workload may not be allowed to read the burst, so refusals tell it.
@@ -73,7 +75,7 @@ def take(stock: Stock, count: int, called: float, now: float) -> tuple[Stock, fl
 
 def at_first_caller(stock: Stock, now: float) -> Stock:
     """A caller comes while no other waits. If the last batch has expired, a new run begins."""
-    return replace(stock, run=0, tries_sum=True) if now >= stock.granted + LIFETIME else stock
+    return replace(stock, run=0, grants=0, tries_sum=True) if now >= stock.granted + LIFETIME else stock
 
 
 def next_request(stock: Stock, waiting: Sequence[int], now: float) -> Request:
@@ -87,7 +89,7 @@ def next_request(stock: Stock, waiting: Sequence[int], now: float) -> Request:
     most = stock.ceiling if now < stock.ceiling_expires else LARGEST_BURST
     size = need
     if calls := _calls_in_a_cycle(stock, now):
-        spare = min(calls - 1, stock.run // CALLS_PER_SPARE)
+        spare = min(calls - 1, stock.run // CALLS_PER_SPARE) if stock.grants >= GRANTS_BEFORE_SPARE else 0
         foreseen = need + min(spare * stock.units // stock.calls, spare * need)
         size = max(min(foreseen, most), _sum_up_to(waiting, min(calls * stock.units // stock.calls, most)), need)
     everybody = _sum_up_to(waiting, most) if stock.tries_sum else 0
@@ -99,7 +101,8 @@ def after_grant(stock: Stock, grant: Grant) -> Stock:
     expires = grant.seen + LIFETIME
     fresh = (batch for batch in stock.batches if grant.seen < batch.void)
     batches = (*fresh, Batch(grant.size, expires, void=max(expires, grant.asked + USE_WITHIN)))
-    return replace(stock, batches=batches, calls=0, units=0, granted=grant.seen, throttled=grant.throttled)
+    stock = replace(stock, batches=batches, grants=stock.grants + 1)
+    return replace(stock, calls=0, units=0, granted=grant.seen, throttled=grant.throttled)
 
 
 def after_refusal(stock: Stock, size: int, now: float) -> Stock:
