@@ -41,7 +41,7 @@ class Background:
         self._open: set[Call] = set()  # only steps change it
         self._bell = Bell()
         self._lock = threading.RLock()  # for all below. No step runs under it, and all other locks come first
-        self._thread: threading.Thread | None = None
+        self._thread: int | None = None  # the number of the thread that runs the steps
         self._heard: deque[Step] = deque()  # for the calls that have new events
         self._new: deque[Step] = deque()
         self._timers: list[tuple[float, int, Step]] = []  # a heap
@@ -51,9 +51,9 @@ class Background:
         """Events of open calls come first, so a process that lacks CPU time requests no more than it can use."""
         with self._lock:
             if self._thread is None:
-                thread = threading.Thread(target=self._run, name="kondctl background", daemon=True)
-                thread.start()
-                self._thread = thread
+                number = next(self._numbers)
+                threading.Thread(target=self._run, args=[number], name="kondctl background", daemon=True).start()
+                self._thread = number
             self._new.append(step)
         self._bell.ring()
 
@@ -90,9 +90,9 @@ class Background:
         self._open.add(call)
         look(is_first=True)
 
-    def _run(self) -> None:
+    def _run(self, number: int) -> None:
         with self._lock:
-            if self._thread is not threading.current_thread():  # a KeyboardInterrupt has cut `soon` short
+            if self._thread != number:  # a KeyboardInterrupt has cut `soon` short
                 return
         backgrounds, me = _backgrounds(), threading.get_ident()
         backgrounds[me] = Background()

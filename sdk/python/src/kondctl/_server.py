@@ -192,17 +192,27 @@ class Server:
 
     def listen(self, inbox: Inbox, callback: Waker) -> None:
         with self._lock:
-            if self._reader is None and not inbox.has_ended:
-                self._last_id += 1
-                reader = Inbox(self._last_id)
-                threading.Thread(target=self._read_for_listeners, args=[reader], name="kondctl reader", daemon=True).start()
-                self._reader = self._inboxes[reader.id] = reader  # so the pipes stay open while the thread polls
             self._listened.add(inbox)
             inbox.wakers.add(callback)
             if inbox.events:
                 callback()
+            if self._reader is None and not inbox.has_ended:
+                self._start_reader()
 
     # With the lock:
+
+    def _start_reader(self) -> None:
+        """The thread starts last, because a lock from before gevent's patch does not keep a greenlet out."""
+        self._last_id += 1
+        reader = Inbox(self._last_id)
+        self._reader = reader
+        self._inboxes[reader.id] = reader  # so the pipes stay open while the thread polls
+        try:
+            threading.Thread(target=self._read_for_listeners, args=[reader], name="kondctl reader", daemon=True).start()
+        except RuntimeError:
+            self._reader = None
+            del self._inboxes[reader.id]
+            raise
 
     def _send(self, line: bytes) -> None:
         self._unsent.append(line + b"\n")
