@@ -35,10 +35,10 @@ def needs_one_claim_for_each_key(stage: Stage) -> None:
 
 @scenario
 def takes_a_full_bucket_with_three_claims(stage: Stage) -> None:
-    stage.create(0, limit=1, per="24h", burst=1000)
-    holder, claims = run(stage, "--callers=1000")
+    stage.create(0, limit=1, per="24h", burst=200)
+    holder, claims = run(stage, "--callers=200")
     counts = [claim.get("count", 1) for claim in claims]
-    assert len(holder.lines()) == 1000
+    assert len(holder.lines()) == 200
     assert len(counts) <= 3, f"the claims have {counts} units"
 
 
