@@ -2,6 +2,7 @@
 
 #include "core/history/history_line.hpp"
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -24,6 +25,8 @@ class LineScanner {
   void finish();
   /// Returns how many history lines were cut or malformed.
   [[nodiscard]] std::uint64_t unreadable() const { return unreadable_; }
+  /// Returns how many fields were read in place, which is several times as fast as reading them token by token.
+  [[nodiscard]] std::uint64_t plain_fields() const { return plain_fields_; }
 
  private:
   enum class Expects { element, name, colon, value, comma };  // `element`: any token, inside an array
@@ -36,25 +39,31 @@ class LineScanner {
   };
   enum class State { between_tokens, literal, string, escape, quote };  // `quote`: after a `"`, which may be doubled
 
+  const char* read_plain_fields(const char* at, const char* end);
   const char* read_string(const char* at, const char* end);
   void read_delimiter(char delimiter);
   void end_literal();
   void end_string();
   void search_string(std::string_view text);
   bool take_value(std::string_view value);
+  static bool store_field(Container& object, std::string_view name, std::string_view value);
   void open(Expects first);
   void close(char delimiter);
   void abandon();
-  [[nodiscard]] bool expects(Expects what) const { return !open_.empty() && open_.back().expects == what; }
+  [[nodiscard]] bool expects(Expects what) const { return depth_ > 0 && containers_[depth_ - 1].expects == what; }
+  [[nodiscard]] Container& innermost() { return containers_[depth_ - 1]; }
 
   Sink sink_;
   int nesting_;
-  std::vector<Container> open_;  // the innermost is last
+  /// The first `depth_` containers are open. The others stay, so that the next line reuses the memory of their strings.
+  std::vector<Container> containers_;
+  std::size_t depth_ = 0;
   State state_ = State::between_tokens;
   std::string token_;  // the current literal or string
   bool has_escapes_ = false;
   bool is_csv_ = false;  // the string escapes quotes by doubling them, so a backslash is plain text
   std::uint64_t unreadable_ = 0;
+  std::uint64_t plain_fields_ = 0;
 };
 
 }  // namespace konductor::kondctl

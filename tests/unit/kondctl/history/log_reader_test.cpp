@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <random>
 
 namespace konductor::test {
 namespace {
@@ -102,6 +103,89 @@ TEST(LogReader, each_export_gives_the_same_answer_in_pieces_of_any_size) {
   for (const auto& [name, text] : exports()) {
     for (const std::size_t piece : {std::size_t{text.size() > 100'000 ? 999U : 1U}, text.size()})
       EXPECT_EQ(as_json(Reading{.piece = piece}.of(text)), expected) << name << " in pieces of " << piece;
+  }
+}
+
+/// Returns each field of each line that the scanner finds, and the number of unreadable lines.
+std::string scanned(std::string_view text, std::size_t piece) {
+  std::string found;
+  kondctl::LineScanner scanner([&found](core::HistoryLine&& line) {
+    found += to_string(line.event);
+    core::append_fields(found, line);
+    found += '\n';
+  });
+  for (std::size_t at = 0; at < text.size(); at += piece) scanner.feed(text.substr(at, piece));
+  scanner.finish();
+  EXPECT_TRUE(piece > 1 || scanner.plain_fields() == 0);
+  return found + std::to_string(scanner.unreadable());
+}
+
+TEST(LineScanner, reads_each_field_of_an_ordinary_line_in_place) {
+  Replica leader("a", true, 100);
+  leader.hold("ann", 110, 115);
+  for (const std::string& line : lines_of(leader.text)) {
+    const json object = json::parse(line);
+    kondctl::LineScanner scanner([](core::HistoryLine&&) {});
+    scanner.feed(line);
+    EXPECT_EQ(scanner.plain_fields(), object.size()) << line;
+  }
+}
+
+TEST(LineScanner, a_line_inherits_no_field_from_the_previous_one) {
+  const std::string bare = R"({"konductorEvent":"alive","at":"1970-01-01T00:02:00Z"})";
+  EXPECT_THAT(scanned(forged_line + R"({"seq":"x","units":3})" + bare, 1000),
+              testing::EndsWith("\n" + scanned(bare, 1000)));
+}
+
+// A scanner that gets one byte at a time never has a whole field, so it shows what the tokens mean.
+TEST(LineScanner, reading_in_place_finds_the_same_as_reading_tokens) {
+  const std::vector<std::string> insertions = {"\"",
+                                               "\"\"",
+                                               "\\",
+                                               "\\\"",
+                                               "\\\\",
+                                               "\\u0077",
+                                               "\r",
+                                               "\n",
+                                               "\t",
+                                               " ",
+                                               ",",
+                                               ":",
+                                               "{",
+                                               "}",
+                                               "[",
+                                               "]",
+                                               "null",
+                                               "\xff",
+                                               "\x01",
+                                               "konductorEvent",
+                                               R"("\u006fbject":"ns/\u0077",)",
+                                               R"("konductor\u0045vent":"stopped",)",
+                                               R"("konductorEvent":null,)",
+                                               R"("konductorEventful":1,)",
+                                               R"("seq": 7,)",
+                                               R"("seq":"x",)",
+                                               R"("at":null,)",
+                                               R"("":"",)",
+                                               R"("a":{"seq":1},)",
+                                               R"({"konductorEvent":"dropped","lines":3,"at":"1970-01-01T00:02:00Z"})"};
+  std::vector<std::string> logs = {awkward_log()};
+  for (const auto& [name, text] : exports())
+    if (text.size() < 100'000) logs.push_back(text);
+  for (unsigned seed = 0; seed < 2000; ++seed) {
+    std::mt19937 random(seed);
+    const std::string& log = logs[seed % 2 == 0 ? 0 : random() % logs.size()];
+    std::string text = log.substr(random() % log.size(), 1200);
+    for (auto edits = random() % 6; edits > 0; --edits) {
+      // Half of the edits are at the start of a field.
+      std::size_t at = random() % (text.size() + 1);
+      if (random() % 2 == 0) at = text.find(',', at) + 1;
+      const std::size_t removed = random() % 3 == 0 ? random() % 4 : 0;
+      text.replace(at, removed, insertions[random() % insertions.size()]);
+    }
+    const std::string expected = scanned(text, 1);
+    ASSERT_EQ(scanned(text, text.size()), expected) << "seed " << seed << ": " << text;
+    ASSERT_EQ(scanned(text, 2 + random() % 200), expected) << "seed " << seed << ": " << text;
   }
 }
 
