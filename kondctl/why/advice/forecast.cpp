@@ -38,7 +38,14 @@ std::optional<Forecast> Forecast::of(const Graph& graph, LinkId waits, kube::Wal
   const auto outcome = forecast.decide({});
   if (!outcome) return std::nullopt;
   forecast.unchanged_ = *outcome;
+  forecast.predictions_.emplace_back(Change{}, *outcome);
   return forecast;
+}
+
+Forecast::Outcome Forecast::after(const Change& change) const {
+  for (const auto& [known, outcome] : predictions_)
+    if (known == change) return outcome;
+  return predictions_.emplace_back(change, decide(change).value_or(unchanged_)).second;
 }
 
 std::int64_t Forecast::highest_priority() const {

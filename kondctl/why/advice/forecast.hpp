@@ -5,18 +5,20 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 namespace konductor::kondctl {
 
-/// Predicts what happens to one waiting claim after a change, by a dry run of the kind's plugin. Each prediction costs
-/// one decision on the holders and on the claims ahead.
+/// Predicts what happens to one waiting claim after a change, by a dry run of the kind's plugin. Each new prediction
+/// costs one decision on the holders and on the claims ahead.
 class Forecast {
  public:
   struct Change {
     std::vector<LinkId> without = {};           // assume that these claims have ended
     std::optional<std::int64_t> priority = {};  // a new priority for the waiting claim
     std::optional<std::int64_t> limit = {};     // a new value for the field that `kubectl scale` sets
+    bool operator==(const Change&) const = default;
   };
   struct Outcome {
     bool is_served = false;         // the claim is granted
@@ -30,7 +32,7 @@ class Forecast {
   [[nodiscard]] static std::optional<Forecast> of(const Graph& graph, LinkId waits, kube::WallTime now);
 
   /// Returns unchanged() if the plugin fails.
-  [[nodiscard]] Outcome after(const Change& change) const { return decide(change).value_or(unchanged_); }
+  [[nodiscard]] Outcome after(const Change& change) const;
   [[nodiscard]] const Outcome& unchanged() const { return unchanged_; }
 
   /// The links of the claims ahead in the queue, from its front.
@@ -49,6 +51,7 @@ class Forecast {
   kube::WallTime now_;
   std::vector<LinkId> ahead_;
   Outcome unchanged_;
+  mutable std::vector<std::pair<Change, Outcome>> predictions_;  // several fixes ask about the same change
 };
 
 }  // namespace konductor::kondctl

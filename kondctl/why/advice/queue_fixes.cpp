@@ -20,10 +20,17 @@ namespace {
 constexpr std::size_t max_tried = 8;              // waiters, and holders, to try; each costs a dry run
 constexpr std::int64_t max_priority = 1'000'000;  // the CRDs allow no more
 
-/// Binary search for the lowest number from `low` to `high` that is enough. Each higher number must be enough too.
+/// Returns the lowest number from `low` to `high` that is enough. Each higher number must be enough too.
+///
+/// Each probe is a dry run on the whole queue, so the usual results are tried before the binary search. A claim at the
+/// front of the queue needs one of the two lowest numbers, and a claim at the end needs the highest.
 std::optional<std::int64_t> lowest_sufficient(std::int64_t low, std::int64_t high,
                                               const std::function<bool(std::int64_t)>& is_enough) {
+  for (const std::int64_t last = std::min(low + 1, high); low <= last; ++low)
+    if (is_enough(low)) return low;
   if (low > high || !is_enough(high)) return std::nullopt;
+  if (low == high || !is_enough(high - 1)) return high;
+  --high;
   while (low < high) {
     const std::int64_t middle = low + (high - low) / 2;
     if (is_enough(middle))

@@ -58,6 +58,33 @@ TEST(Cures, say_that_nothing_is_broken_only_of_a_holder_that_is_seen_to_work) {
   }
 }
 
+TEST(Cures, for_the_last_of_a_long_queue_take_few_decisions) {
+  constexpr std::size_t waiting = 500;
+  GraphWorld world;
+  world.widget("db", 1);
+  world.holds("holder", "db");
+  for (std::size_t i = 1; i <= waiting; ++i) world.waits(fmt::format("w{}", i), "db");
+  GraphWorld::claims_decided = 0;
+  EXPECT_THAT(world.why(fmt::format("holder/w{}", waiting)),
+              AllOf(HasSubstr("next, raise its priority"), HasSubstr("also raise the limit to 2")));
+  EXPECT_LE(GraphWorld::claims_decided / waiting, 6U);
+}
+
+TEST(Cures, name_the_lowest_limit_that_serves_a_claim) {
+  for (int size = 1; size <= 6; ++size) {
+    for (int ahead = 0; ahead <= 2; ++ahead) {
+      GraphWorld world;
+      world.widget("db", 6);
+      world.holds("holder", "db", 6);
+      for (int i = 0; i < ahead; ++i) world.waits(fmt::format("w{}", i), "db");
+      world.waits("zeta", "db", size);
+      const std::string text = world.why("holder/zeta");
+      const int served_before = text.contains("raise its priority") ? 0 : ahead;
+      EXPECT_THAT(text, HasSubstr(fmt::format("--replicas={}\n", 6 + served_before + size)));
+    }
+  }
+}
+
 TEST(Cures, quote_why_a_holder_has_no_pod) {
   GraphWorld world;
   json& job = one_behind_a_job(world);

@@ -17,6 +17,7 @@ using nlohmann::json;
 
 Result<core::Plan> serve_in_order(const core::Observation& seen) {
   const json spec = json::parse(seen.spec);
+  GraphWorld::claims_decided += seen.claims.size();
   std::int64_t free = spec["size"];
   for (const auto& claim : seen.claims) free -= claim.state == core::ClaimState::waiting ? 0 : claim.units;
   core::Plan plan;

@@ -37,6 +37,8 @@ class GraphWorld {
   [[nodiscard]] std::vector<std::string> reasons(const std::string& object) const;
 
   static const Catalogue& catalogue();
+  /// How many claims the widget's plugin has seen, in all decisions of this process.
+  static inline std::size_t claims_decided = 0;
 
  private:
   nlohmann::json& add(const std::string& plural, const std::string& name);
