@@ -186,7 +186,9 @@ void ConnectionPool::wake_first() {
 void ConnectionPool::open_for_waiters() {
   bool has_unassigned_connection = preparing_ != nullptr;
   for (const auto& waiter : waiters_) {
-    if (closed_ || opening_count_ >= max_opening || lent_count_ + opening_count_ >= limit_.at(mono_now())) return;
+    // A connection that has just been opened is idle until the first waiter wakes up, so idle ones count too.
+    const std::size_t connections = lent_count_ + opening_count_ + idle_.size();
+    if (closed_ || opening_count_ >= max_opening || connections >= limit_.at(mono_now())) return;
     if (has_unassigned_connection) {
       has_unassigned_connection = false;  // the first waiter will get that connection
       continue;
