@@ -401,6 +401,8 @@ konductor_library(kondctl
     client/missing_role.cpp
     client/operator_logs.cpp
     client/orphan_sweeper.cpp
+    client/read_ahead.cpp
+    client/read_queue.cpp
     client/session.cpp
     client/watch_stream.cpp
     client/watches.cpp
@@ -468,6 +470,8 @@ konductor_library(kondctl
     client/plugin_warnings.hpp
     client/operator_logs.hpp
     client/orphan_sweeper.hpp
+    client/read_ahead.hpp
+    client/read_queue.hpp
     client/session.hpp
     client/watch_stream.hpp
     client/watches.hpp

@@ -198,12 +198,12 @@ struct CommandRunner {
     if (reports_no_units(options))
       return finish_without_work(fmt::format("nothing to do: --{} is 0", options.kind->units_field));
     loaded.warnings->print_on(console);
-    return in_session(options, /*lists_all_kinds=*/false,
+    return in_session(options, /*lists_all_kinds=*/false, Connections::for_claims,
                       [this](Session& session) { return run_action(session, kinds); });
   }
   ExitCode operator()(const OverviewOptions& options) const {
     loaded.warnings->print_on(console);
-    return in_session(no_action, /*lists_all_kinds=*/true,
+    return in_session(no_action, /*lists_all_kinds=*/true, Connections::for_lists,
                       [&](Session& session) { return overview(session, options, kinds); });
   }
   ExitCode operator()(const WaitingListOptions& options) const {
@@ -256,9 +256,9 @@ struct CommandRunner {
   }
 
   /// `lists_all_kinds` says that the command reads every kind, which changes the advice on a missing permission.
-  ExitCode in_session(const ActionOptions& options, bool lists_all_kinds,
+  ExitCode in_session(const ActionOptions& options, bool lists_all_kinds, Connections connections,
                       const std::function<ExitCode(Session&)>& verb) const {
-    const auto opened = Session::open(global, options, console, started);
+    const auto opened = Session::open(global, options, console, started, Session::Prompts::allowed, connections);
     if (!opened) return report(console, opened.error());
     Session& session = **opened;
     session.log_in();
@@ -280,7 +280,7 @@ struct CommandRunner {
   template <class Options>
   ExitCode run_graph_verb(ExitCode (*verb)(Session&, const Options&, const Catalogue&), const Options& options,
                           const ActionOptions& target = no_action, bool lists_all_kinds = false) const {
-    return in_session(target, lists_all_kinds, [&](Session& session) {
+    return in_session(target, lists_all_kinds, Connections::for_lists, [&](Session& session) {
       return with_catalogue(session, options.scope, kinds, loaded.warnings->all(),
                             [&](const Catalogue& catalogue) { return verb(session, options, catalogue); });
     });

@@ -12,11 +12,22 @@
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
+namespace {
+
+/// Returns GET /apis: the aggregated discovery, which lists the resources of each group too.
+kube::Request list_api_groups() {
+  return kube::ApiCatalogue::requests().back();
+}
+
+}  // namespace
+
+void read_kinds_ahead(const Session& session) {
+  read_once_ahead(session, list_api_groups());
+}
 
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
                                                               std::span<const core::KindDeclaration> loaded) {
-  // The last of these requests is GET /apis: the aggregated discovery, which lists the resources of each group too.
-  const auto groups = co_await async_send_once(session, kube::ApiCatalogue::requests().back(), "list the API groups");
+  const auto groups = co_await async_send_once(session, list_api_groups(), "list the API groups");
   if (!groups) {
     session.console.detail(groups.error().detail);
     co_return MissingKinds();

@@ -14,6 +14,8 @@ namespace konductor::kondctl {
 [[nodiscard]] MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded);
 boost::asio::awaitable<MissingKinds> async_find_missing_kinds(Session& session,
                                                               std::span<const core::KindDeclaration> loaded);
+/// Like Session::read_ahead(), for the first request of a later find_missing_kinds().
+void read_kinds_ahead(const Session& session);
 
 /// Returns a better message for a usage error, if the arguments name a kind that only the cluster has.
 /// It connects only if an argument that should be a kind is unknown.

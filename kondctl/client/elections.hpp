@@ -15,7 +15,11 @@ namespace konductor::kondctl {
                                                const std::string& operation);
 boost::asio::awaitable<Result<nlohmann::json>> async_send_once(Session& session, kube::Request request,
                                                                std::string operation);
+/// Like Session::read_ahead(), for a later send_once().
+void read_once_ahead(const Session& session, kube::Request request);
 
+/// Like Session::read_ahead(), for a later read_election().
+void read_election_ahead(const Session& session, const kube::NamespacedName& lease);
 [[nodiscard]] Result<nlohmann::json> read_election(Session& session, const kube::NamespacedName& lease);
 boost::asio::awaitable<Result<nlohmann::json>> async_read_election(Session& session, const kube::NamespacedName& lease);
 

@@ -87,7 +87,8 @@ Session::Session(std::shared_ptr<Cluster> cluster, const GlobalOptions& its_glob
 }
 
 Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, const ActionOptions& options,
-                                               Console& console, kube::MonoTime started, Prompts prompts) {
+                                               Console& console, kube::MonoTime started, Prompts prompts,
+                                               Connections connections) {
   kube::Environment environment = kube::system_environment();
   if (prompts == Prompts::allowed)
     environment.terminal_access = {.can_prompt = is_terminal(StandardFile::input),
@@ -104,6 +105,7 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
   // each claim.
   transport.expects_stream = options.action == core::Action::run || options.action == core::Action::hold;
   transport.streams_take_idle = !transport.expects_stream || !options.with.empty();
+  transport.max_connections = std::to_underlying(connections);
   auto client = kube::KubeClient::create(cluster->io.get_executor(), *access, environment, transport);
   if (!client) return std::unexpected(client.error());
   cluster->client = std::move(*client);
@@ -112,6 +114,7 @@ Result<std::unique_ptr<Session>> Session::open(const GlobalOptions& global, cons
   cluster->process_environment = read_process_environment(*access, environment);
   cluster->orphans =
       std::make_unique<OrphanSweeper>(cluster->io, *cluster->client, console, cluster->process_environment);
+  cluster->reads = std::make_unique<ReadAhead>(cluster->io.get_executor(), *cluster->client, transport.max_connections);
   cluster->default_ns = access->ns;
   if (access->exec) cluster->exec_plugin = kube::one_line(access->exec->command, /*limit=*/200);
   cluster->withholds_credentials = access->withheld;
@@ -176,11 +179,13 @@ boost::asio::awaitable<Result<nlohmann::json>> Session::async_send(kube::Request
   console.detail(std::string(to_string(request.method)) + " " + request.target);
   RetryDelay delay(retry_first, retry_max, random_number());
   kube::BootTimer timer(io.get_executor());
+  std::optional<Result<kube::Response>> attempt = co_await reads().take(request);
   while (true) {
     const kube::Duration remaining = until - kube::mono_now();
     // The timeout is at least one microsecond, even if `until` has passed.
     const kube::Duration time = std::clamp(remaining, kube::Duration{1}, max_request_time);
-    const auto response = co_await client->send(request, time);
+    if (!attempt) attempt = co_await client->send(request, time);
+    const Result<kube::Response> response = *std::exchange(attempt, std::nullopt);
     print_permission_fix(response);
     Result<nlohmann::json> body = kube::parse_response(response, operation);
     if (!response) body = std::unexpected(prefixed(operation + ": ", response.error()));
@@ -189,6 +194,17 @@ boost::asio::awaitable<Result<nlohmann::json>> Session::async_send(kube::Request
     co_await timer.async_wait(boost::asio::use_awaitable);
     if (kube::mono_now() >= until) co_return body;
   }
+}
+
+void Session::read_ahead(kube::Request request, kube::MonoTime until) const {
+  reads().plan({std::move(request), max_request_time, until});
+}
+
+kube::Request Session::first_page(const kube::Resource& resource, const std::string& ns,
+                                  const std::string& field_selector) {
+  kube::ListOptions query;
+  query.field_selector = field_selector;
+  return kube::list(resource, ns, query);
 }
 
 Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource, const std::string& ns,

@@ -3,6 +3,7 @@
 #include "kondctl/client/console.hpp"
 #include "kondctl/client/identity.hpp"
 #include "kondctl/client/orphan_sweeper.hpp"
+#include "kondctl/client/read_ahead.hpp"
 #include "kondctl/commands/options.hpp"
 #include "kube/http/kube_client.hpp"
 #include "kube/values/api_messages.hpp"
@@ -13,6 +14,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <chrono>
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <set>
@@ -31,6 +33,13 @@ boost::asio::awaitable<void> store_result(boost::asio::awaitable<Value> work, Ta
 /// Session::options of a command that is not an action on a kind, such as `why` or `check`.
 inline const ActionOptions no_action;
 
+/// How many connections a command may use besides those of its watches. Each connection costs a TLS handshake.
+enum class Connections : std::size_t {
+  for_lists = 8,   // `status` and the graph of waits send up to about 30 requests
+  for_check = 16,  // `check` sends more than 100 requests
+  for_claims = 32
+};
+
 /// The context of one command: its options and console, the connection to the API server, and the holder's identity.
 class Session {
   struct Cluster {                  // the state that sibling() shares
@@ -38,6 +47,7 @@ class Session {
     std::unique_ptr<kube::KubeClient> client;
     ProcessEnvironment process_environment;
     std::unique_ptr<OrphanSweeper> orphans;
+    std::unique_ptr<ReadAhead> reads;
     std::string default_ns;  // the kubeconfig's namespace
     std::string exec_plugin;
     bool withholds_credentials = false;
@@ -50,7 +60,8 @@ class Session {
   /// `prompts` says whether a credential plugin may use the terminal.
   static Result<std::unique_ptr<Session>> open(const GlobalOptions& global, const ActionOptions& options,
                                                Console& console, kube::MonoTime started,
-                                               Prompts prompts = Prompts::allowed);
+                                               Prompts prompts = Prompts::allowed,
+                                               Connections connections = Connections::for_claims);
 
   /// Returns a session for another command, with the same event loop and connections. Only one may run the loop.
   [[nodiscard]] std::unique_ptr<Session> sibling(const GlobalOptions& its_global, const ActionOptions& its_options,
@@ -69,6 +80,12 @@ class Session {
   Result<nlohmann::json> send(const kube::Request& request, const std::string& operation, kube::MonoTime until);
   boost::asio::awaitable<Result<nlohmann::json>> async_send(kube::Request request, std::string operation,
                                                             kube::MonoTime until);
+  /// Lets the first attempt of a later send() start now, together with other requests: see ReadQueue.
+  void read_ahead(kube::Request request, kube::MonoTime until = kube::MonoTime::max()) const;
+  [[nodiscard]] ReadAhead& reads() const { return *cluster_->reads; }
+  /// Returns the first request of list().
+  [[nodiscard]] static kube::Request first_page(const kube::Resource& resource, const std::string& ns,
+                                                const std::string& field_selector = {});
   /// Returns all objects of a list, which it reads page by page.
   Result<std::vector<nlohmann::json>> list(const kube::Resource& resource, const std::string& ns,
                                            const std::string& field_selector, kube::MonoTime until);

@@ -24,6 +24,7 @@ class Watches {
   ExitCode run();
   void finish(ExitCode code);  // makes run() return; the first code counts
   void stop();                 // ends all watches, but not the event loop
+  [[nodiscard]] bool is_finished() const { return code_.has_value(); }
   [[nodiscard]] bool has_stopped() const { return has_stopped_; }
 
  private:

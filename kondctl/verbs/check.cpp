@@ -36,6 +36,11 @@ class EvidenceReader {
     return std::unexpected(fail(response.error()));
   }
 
+  /// Starts the request now, so that a later call finds its response. Call this in the order of those calls.
+  void ahead(kube::Request request) {
+    if (!outage_) session_.read_ahead(std::move(request));
+  }
+
   JsonResponse list(const kube::Resource& resource, const std::string& ns, const std::string& field_selector) {
     if (outage_) return std::unexpected(*outage_);
     auto items = session_.list(resource, ns, field_selector, kube::mono_now() + Session::default_timeout);
@@ -77,39 +82,83 @@ class EvidenceReader {
   std::optional<Error> outage_;
 };
 
+kube::Request list_whole_crds() {
+  kube::Request request = core::list_our_crds();
+  request.accept = "application/json";  // the request would otherwise ask only for metadata
+  return request;
+}
+
+/// Helm installs into any namespace. So this returns the empty string for all, unless the user has named one.
+std::string namespace_to_search() {
+  const std::string expected_ns = operator_namespace();
+  return expected_ns == core::lock_namespace ? std::string{} : expected_ns;
+}
+
+kube::Request get_election(const Evidence& evidence, const std::string& controller) {
+  return kube::get(kube::lease_resource(), {evidence.operator_ns, controller});
+}
+
+kube::Request get_subject(const Evidence& evidence) {
+  if (evidence.account.name.empty()) return kube::get({"", "v1", "namespaces"}, {"", evidence.ns});
+  return kube::get({"", "v1", "serviceaccounts"}, evidence.account);
+}
+
+/// Plans the requests of read_installed() and find_operator().
+void plan_installed(EvidenceReader& read) {
+  for (const kube::Request& request : {list_whole_crds(), jobs::list_our_policies(), jobs::list_our_bindings()})
+    read.ahead(request);
+  for (const std::string name : jobs::checked_roles) read.ahead(jobs::get_cluster_role(name));
+  read.ahead(list_controllers(namespace_to_search()));
+}
+
+/// Plans the requests of read_elections() and read_permissions().
+void plan_permissions(EvidenceReader& read, const CheckOptions& options, const Evidence& evidence) {
+  for (const std::string name : controller_names) read.ahead(get_election(evidence, name));
+  read.ahead(get_subject(evidence));
+  for (const jobs::Permission& permission : needed_permissions(evidence, options))
+    read.ahead(access_review(evidence, permission));
+}
+
+/// Plans the first pages of read_objects() and read_holders(), and the first request of read_rules().
+void plan_lists(EvidenceReader& read, const Evidence& evidence) {
+  const std::vector<core::KindDeclaration> kinds = served_kinds(evidence);
+  for (const core::KindDeclaration& kind : kinds) {
+    read.ahead(Session::first_page(kind.primitive_resource(), evidence.objects_ns));
+    if (kind.mode == core::Mode::granted)
+      read.ahead(Session::first_page(kind.claim_resource(), evidence.objects_ns, unanswered_claims));
+  }
+  for (const core::KindDeclaration& kind : kinds)
+    if (const auto claims = held_claims(kind, evidence.objects_ns))
+      read.ahead(Session::first_page(claims->resource, claims->ns, claims->field_selector));
+  if (const std::string version = admission_version_in(evidence.discovery); !version.empty())
+    read.ahead(list_mutating(version, "mutatingadmissionpolicies"));
+}
+
 void read_installed(EvidenceReader& read, Evidence& evidence) {
-  kube::Request whole_crds = core::list_our_crds();
-  whole_crds.accept = "application/json";  // the request would otherwise ask only for metadata
-  evidence.crds = read(whole_crds, "list the CRDs");
+  evidence.crds = read(list_whole_crds(), "list the CRDs");
   evidence.policies = read(jobs::list_our_policies(), "list admission policies");
   evidence.bindings = read(jobs::list_our_bindings(), "list the bindings of admission policies");
   for (const std::string name : jobs::checked_roles)
     evidence.roles.emplace(name, read(jobs::get_cluster_role(name), "get the ClusterRole " + name));
 }
 
-void read_controllers(EvidenceReader& read, const Session& session, Evidence& evidence) {
+void find_operator(EvidenceReader& read, Evidence& evidence) {
   const std::string expected_ns = operator_namespace();
-  // Helm installs into any namespace. So search all, unless the user has named one.
-  if (expected_ns == core::lock_namespace) evidence.deployments = read(list_controllers(""), "list Deployments");
+  if (namespace_to_search().empty()) evidence.deployments = read(list_controllers(""), "list Deployments");
   // This also runs if the list above was skipped, because `deployments` then still has its initial error.
   if (!evidence.deployments) evidence.deployments = read(list_controllers(expected_ns), "list Deployments");
   evidence.operator_ns = namespace_of_operator(evidence.deployments, expected_ns);
   evidence.is_operator_ns_unusual = evidence.operator_ns != expected_ns;
-  evidence.now = session.client->server_now();
-  for (const std::string name : controller_names)
-    evidence.elections.emplace(
-        name, read(kube::get(kube::lease_resource(), {evidence.operator_ns, name}), "get the election of " + name));
 }
 
-void read_permissions(EvidenceReader& read, const Session& session, const CheckOptions& options, Evidence& evidence) {
-  evidence.ns = session.ns();
-  evidence.account = options.account;
-  if (evidence.account.ns.empty()) evidence.account.ns = evidence.ns;
-  if (evidence.account.name.empty()) {
-    evidence.subject = read(kube::get({"", "v1", "namespaces"}, {"", evidence.ns}), "get the namespace");
-  } else {
-    evidence.subject = read(kube::get({"", "v1", "serviceaccounts"}, evidence.account), "get the service account");
-  }
+void read_elections(EvidenceReader& read, Evidence& evidence) {
+  for (const std::string name : controller_names)
+    evidence.elections.emplace(name, read(get_election(evidence, name), "get the election of " + name));
+}
+
+void read_permissions(EvidenceReader& read, const CheckOptions& options, Evidence& evidence) {
+  evidence.subject =
+      read(get_subject(evidence), evidence.account.name.empty() ? "get the namespace" : "get the service account");
   for (const jobs::Permission& permission : needed_permissions(evidence, options)) {
     const JsonResponse review = read(access_review(evidence, permission), "review a permission");
     evidence.reviews.emplace(permission, review);
@@ -119,12 +168,12 @@ void read_permissions(EvidenceReader& read, const Session& session, const CheckO
 
 /// Lists the objects of all namespaces, unless the user has named one or lacks the permission.
 void read_objects(EvidenceReader& read, const Session& session, Evidence& evidence) {
-  evidence.objects_ns = session.global.ns;
   for (const core::KindDeclaration& kind : served_kinds(evidence)) {
     const auto list = [&](const kube::Resource& resource, const std::string& field_selector) {
       JsonResponse objects = read.list(resource, evidence.objects_ns, field_selector);
       if (objects || objects.error().code != Errc::forbidden || !evidence.objects_ns.empty()) return objects;
       evidence.objects_ns = session.ns();
+      plan_lists(read, evidence);
       return read.list(resource, evidence.objects_ns, field_selector);
     };
     evidence.objects.push_back({kind, list(kind.primitive_resource(), {}), std::make_shared<const nlohmann::json>()});
@@ -160,8 +209,11 @@ void read_rules(EvidenceReader& read, Session& session, Evidence& evidence) {
   RuleEvidence& seen = evidence.rules;
   seen.policies = read(list_mutating(version, "mutatingadmissionpolicies"), "list mutating admission policies");
   if (!seen.policies || pod_rules_in(evidence).empty()) return;
-  seen.bindings = read(list_mutating(version, "mutatingadmissionpolicybindings"), "list their bindings");
-  seen.role = read(jobs::get_cluster_role(core::pods_lock_name), "get the ClusterRole of `konductor pods`");
+  const kube::Request bindings = list_mutating(version, "mutatingadmissionpolicybindings");
+  const kube::Request role = jobs::get_cluster_role(core::pods_lock_name);
+  for (const kube::Request& request : {bindings, role, list_namespace_labels()}) read.ahead(request);
+  seen.bindings = read(bindings, "list their bindings");
+  seen.role = read(role, "get the ClusterRole of `konductor pods`");
   seen.namespaces = read(list_namespace_labels(), "list namespaces");
   const std::vector<PodRule> rules = pod_rules_in(evidence);
   for (const PodRule& rule : rules) {
@@ -226,14 +278,27 @@ void gather_evidence(Session& session, const CheckOptions& options, Evidence& ev
   session.log_in();
   EvidenceReader read(session);
   evidence.server = session.client->origin();
+  evidence.ns = session.ns();
+  evidence.objects_ns = session.global.ns;
+  evidence.account = options.account;
+  if (evidence.account.ns.empty()) evidence.account.ns = evidence.ns;
   evidence.version = read({kube::Method::get, "/version", {}, {}}, "get the version of the API server");
   evidence.caller = read(compose_read_request(Operation::identify, {}), "ask for the name of the user");
   if (check_server(evidence).status == CheckStatus::failed) return;
-  evidence.discovery = read(kube::ApiCatalogue::requests().back(), "list the API groups");  // GET /apis
+  // Only now are requests sent together, so a wrong address or login costs only two of them.
+  const kube::Request api_groups = kube::ApiCatalogue::requests().back();  // GET /apis
+  read.ahead(api_groups);
+  plan_installed(read);
+  evidence.discovery = read(api_groups, "list the API groups");
   if (served_kinds(evidence).empty()) return;
   read_installed(read, evidence);
-  read_controllers(read, session, evidence);
-  read_permissions(read, session, options, evidence);
+  find_operator(read, evidence);
+  // The checks compute the ages of Leases and claims from `now`, so these objects are requested only afterwards.
+  evidence.now = session.client->server_now();
+  plan_permissions(read, options, evidence);
+  plan_lists(read, evidence);
+  read_elections(read, evidence);
+  read_permissions(read, options, evidence);
   read_objects(read, session, evidence);
   read_holders(read, evidence);
   read_rules(read, session, evidence);
@@ -248,7 +313,8 @@ ExitCode check_cluster(const CheckOptions& options, const GlobalOptions& global,
   evidence.own_version = KONDCTL_VERSION;
   evidence.kinds = plugins.kinds();
   for (const auto& refused : plugins.refused) evidence.refused_plugins.push_back(refused.file + ": " + refused.reason);
-  if (const auto session = Session::open(global, no_action, console, started)) {
+  if (const auto session =
+          Session::open(global, no_action, console, started, Session::Prompts::allowed, Connections::for_check)) {
     gather_evidence(**session, options, evidence);
   } else {
     evidence.version = std::unexpected(session.error());

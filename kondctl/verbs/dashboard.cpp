@@ -33,7 +33,7 @@ class Dashboard {
       : session_(session),
         port_(options.port),
         feed_(name_of_cluster(session)),
-        survey_(session, inventory_for(session, options.scope, catalogue), Survey::Mode::live,
+        survey_(session, live_inventory_for(session, options.scope, catalogue), Survey::Mode::live,
                 {.changed = [this] { on_change(); }, .failed = [this](const Error& error) { fail(error); }}) {}
 
   ExitCode run() { return survey_.run(); }

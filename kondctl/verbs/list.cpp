@@ -1,4 +1,6 @@
+#include "core/manifests/rbac.hpp"
 #include "kondctl/client/cluster_kinds.hpp"
+#include "kondctl/client/elections.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/watch.hpp"
@@ -55,10 +57,22 @@ std::string no_objects_message(const Session& session, const ListScope& scope) {
   return fmt::format("no {} in namespace {}", fmt::join(plurals, ", "), session.ns());
 }
 
+std::string listed_namespace(const Session& session, const ListScope& scope) {
+  return scope.all_namespaces ? std::string{} : session.ns();
+}
+
+void read_overview_ahead(const Session& session, const ListScope& scope) {
+  if (!session.global.quiet) read_kinds_ahead(session);
+  for (const KindDeclaration* kind : scope.kinds)
+    session.read_ahead(Session::first_page(kind->primitive_resource(), listed_namespace(session, scope)),
+                       session.deadline(Session::default_timeout));
+  if (!session.global.quiet) read_election_ahead(session, {operator_namespace(), core::lock_name});
+}
+
 // Shows all objects that could be read, even if other requests were refused. A kind without a CRD has no objects, and
 // is no error beside other kinds: kondctl may be newer than the cluster.
 ExitCode list_all(Session& session, const ListScope& scope) {
-  const std::string ns = scope.all_namespaces ? std::string{} : session.ns();
+  const std::string ns = listed_namespace(session, scope);
   ExitCode code = ExitCode::done;
   std::vector<KindObjects> listed;
   std::vector<Error> not_installed;
@@ -104,11 +118,12 @@ ExitCode overview(Session& session, const OverviewOptions& options, std::span<co
     session.console.error("no plugin is loaded, so there is no kind to show");
     return ExitCode::usage;
   }
+  ListScope scope{.kinds = {}, .all_namespaces = options.all_namespaces, .with_kind = true};
+  for (const KindDeclaration& kind : kinds) scope.kinds.push_back(&kind);
+  if (!options.watch) read_overview_ahead(session, scope);
   if (!session.global.quiet)
     for (const std::string& message : find_missing_kinds(session, kinds).sentences())
       session.console.note("the list may be incomplete: " + message);
-  ListScope scope{.kinds = {}, .all_namespaces = options.all_namespaces, .with_kind = true};
-  for (const KindDeclaration& kind : kinds) scope.kinds.push_back(&kind);
   return with_operator_note(session, options.watch,
                             [&] { return options.watch ? watch_lists(session, scope) : list_all(session, scope); });
 }

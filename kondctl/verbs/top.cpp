@@ -63,12 +63,11 @@ class LiveTop {
 }  // namespace
 
 ExitCode top(Session& session, const TopOptions& options, const Catalogue& catalogue) {
-  Inventory empty_inventory = inventory_for(session, options.scope, catalogue);
   TopState state;
   state.filter = options.filter;
   if (!options.once && FullScreen::is_possible())
-    return LiveTop(session, std::move(empty_inventory), std::move(state)).run();
-  return survey_once(session, std::move(empty_inventory), [&](const Inventory& inventory) {
+    return LiveTop(session, live_inventory_for(session, options.scope, catalogue), std::move(state)).run();
+  return survey_once(session, inventory_for(session, options.scope, catalogue), [&](const Inventory& inventory) {
     const kube::WallTime now = session.client->server_now();
     const Graph graph = build_graph(inventory, Workers::involved, now);
     std::string text;

@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <utility>
 
 namespace konductor::kondctl {
 
@@ -33,7 +34,9 @@ class Survey {
   void stop() { watches_.stop(); }  // ends all lists and watches; no hook is called after this
   /// Calls `changed` within a second after this time, even if no object changes.
   void notify_at(kube::WallTime time) { notify_at_ = time; }
+  void set_missing_kinds(MissingKinds missing) { inventory_.set_missing_kinds(std::move(missing)); }
 
+  [[nodiscard]] bool is_finished() const { return watches_.is_finished(); }
   [[nodiscard]] const Inventory& inventory() const { return inventory_; }
   [[nodiscard]] const std::optional<Staleness>& stale() const { return stale_; }
 

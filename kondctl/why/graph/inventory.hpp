@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -36,6 +37,9 @@ class Inventory {
 
   /// Applies a watch event. Returns whether the graph may have changed.
   bool apply(const Source& source, const kube::ViewEvent& event, kube::WallTime now);
+
+  /// Only the graph needs Catalogue::missing, so the caller may learn it while the lists are under way.
+  void set_missing_kinds(MissingKinds missing) { catalogue_.missing = std::move(missing); }
 
   /// All sources that the caller must watch. apply() may add more.
   [[nodiscard]] const std::map<Source, Listing>& listings() const { return listings_; }

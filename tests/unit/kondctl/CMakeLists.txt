@@ -58,6 +58,7 @@ konductor_test(NAME unit_kondctl
     commands/kind_groups_test.cpp
     commands/missing_kinds_test.cpp
     client/missing_role_test.cpp
+    client/read_queue_test.cpp
     commands/object_name_test.cpp
     edits/primitive_edit_test.cpp
     tables/primitive_tables_test.cpp
