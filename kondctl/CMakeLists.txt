@@ -49,7 +49,6 @@ konductor_library(kondctl_claim
     protocol/machine/role_binding.cpp
     protocol/machine/shared_watch.cpp
     protocol/machine/fair_queue.cpp
-    protocol/machine/response_cache.cpp
     protocol/machine/watch_tracker.cpp
     protocol/wait/awaited_primitive.cpp
     protocol/wait/evaluation_machine.cpp
@@ -111,7 +110,6 @@ konductor_library(kondctl_claim
     protocol/machine/role_binding.hpp
     protocol/machine/shared_watch.hpp
     protocol/machine/fair_queue.hpp
-    protocol/machine/response_cache.hpp
     protocol/machine/watch_tracker.hpp
     protocol/wait/awaited_primitive.hpp
     protocol/wait/evaluation_machine.hpp

@@ -1,16 +1,11 @@
 #include "kondctl/client/call.hpp"
 
 #include "kondctl/client/watch_stream.hpp"
-#include "kondctl/protocol/machine/response_cache.hpp"
 #include "kube/os/background.hpp"
 
-#include <boost/asio/post.hpp>
 #include <nlohmann/json.hpp>
 
-#include <chrono>
-#include <functional>
 #include <map>
-#include <vector>
 
 namespace konductor::kondctl {
 namespace {
@@ -20,7 +15,6 @@ class DirectHost : public Call::Host {
   explicit DirectHost(Call& call) : call_(call), session_(call.session()) {}
 
   void send(MachineStep::SendRequest sending) override {
-    if (!sending.must_be_current && reply_from_read_ahead(sending)) return;
     log(sending.request);
     kube::run_in_background(session_.io.get_executor(), exchange(std::move(sending)));
   }
@@ -40,14 +34,6 @@ class DirectHost : public Call::Host {
 
   void prepare_connection() override { session_.client->prepare(); }
 
-  void read_ahead(const std::set<kube::Request>& reads) override {
-    for (const kube::Request& request : reads) {
-      log(request);
-      reading_.try_emplace(request);
-      kube::run_in_background(session_.io.get_executor(), read(request));
-    }
-  }
-
   void on_end(ExitCode /*code*/, const std::string& warning) override {
     if (!warning.empty()) session_.console.note(warning);
     session_.io.stop();
@@ -55,32 +41,10 @@ class DirectHost : public Call::Host {
 
  private:
   boost::asio::awaitable<void> exchange(MachineStep::SendRequest sending) {
-    reply(sending.id, co_await session_.client->send(sending.request, sending.time));
-  }
-
-  boost::asio::awaitable<void> read(kube::Request request) {
-    // That is long enough to get several free locks from far away.
-    constexpr Duration keep_for = std::chrono::seconds{5};
-    const auto response = co_await session_.client->send(request, session_.machine_settings().request_timeout);
-    if (response) read_.store(request, *response, kube::mono_now() + keep_for);
-    const auto waiting = reading_.extract(request);
-    for (const std::uint64_t id : waiting.mapped()) reply(id, response);
-  }
-
-  bool reply_from_read_ahead(const MachineStep::SendRequest& sending) {
-    if (const auto found = reading_.find(sending.request); found != reading_.end()) {
-      found->second.push_back(sending.id);
-      return true;
-    }
-    const kube::Response* response = read_.find(sending.request, kube::mono_now());
-    if (response == nullptr) return false;
-    boost::asio::post(session_.io, std::bind_front(&DirectHost::reply, this, sending.id, *response));
-    return true;
-  }
-
-  void reply(std::uint64_t id, Result<kube::Response> response) {
-    session_.print_permission_fix(response);
-    call_.dispatch(ResponseReceived{id, std::move(response)});
+    auto response = co_await session_.reads().take(sending.request);
+    if (!response) response = co_await session_.client->send(sending.request, sending.time);
+    session_.print_permission_fix(*response);
+    call_.dispatch(ResponseReceived{sending.id, std::move(*response)});
   }
 
   void log(const kube::Request& request) {
@@ -91,8 +55,6 @@ class DirectHost : public Call::Host {
   Session& session_;
   // The key is StartWatch::lane.
   std::map<std::size_t, std::optional<WatchStream>> streams_;
-  std::map<kube::Request, std::vector<std::uint64_t>> reading_;  // read ahead and in flight, with the ids that wait
-  ResponseCache read_;                                           // read ahead and answered
 };
 
 }  // namespace

@@ -7,7 +7,6 @@
 #include "kube/os/clock.hpp"
 
 #include <memory>
-#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -27,8 +26,6 @@ class Call {
     virtual void watch(MachineStep::StartWatch watching) = 0;
     /// Opens a connection for later requests, because a watch may have taken the only one.
     virtual void prepare_connection() {}
-    /// Sends these reads at once, because the call will soon send them one after the other.
-    virtual void read_ahead(const std::set<kube::Request>& /*reads*/) {}
     virtual void on_end(ExitCode code, const std::string& warning) = 0;
   };
 
@@ -50,7 +47,6 @@ class Call {
  protected:
   virtual void begin() { dispatch(Woken{}); }
   virtual MachineStep resume(const MachineEvent& event, Now now) = 0;
-  [[nodiscard]] Host& host() const { return *host_; }
   /// Starts a coroutine, and keeps the call alive until the coroutine has ended.
   void spawn(boost::asio::awaitable<void> work);
   /// Ends the call: it sends no more requests. `warning` describes a claim that could not be deleted.

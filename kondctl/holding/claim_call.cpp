@@ -3,6 +3,8 @@
 #include "kondctl/holding/reentry.hpp"
 #include "kondctl/os/name_lock.hpp"
 
+#include <algorithm>
+#include <chrono>
 #include <fmt/format.h>
 #include <set>
 #include <utility>
@@ -36,13 +38,17 @@ void reserve_claim(NameLock& lock, ClaimStep& step, const std::string& ns) {
 
 /// Each read needs a connection of its own. That costs nothing if the watches of the claims need these connections
 /// later. A lone `acquire` needs only one connection, and so does a command whose work is done already.
-std::set<kube::Request> reads_ahead(const ClaimPlan& plan) {
-  std::set<kube::Request> reads;
-  for (const RequiredClaim& required : plan.claims) {
-    if (required.settings.find_done || required.request.keeper == Keeper::nobody) return {};
-    reads.insert_range(first_reads(required.request));
-  }
-  return reads;
+void read_ahead(const Session& session, const ClaimPlan& plan) {
+  constexpr Duration max_age = std::chrono::seconds{5};  // long enough to get several free locks from far away
+  const auto needs_one_connection = [](const RequiredClaim& required) {
+    return required.settings.find_done || required.request.keeper == Keeper::nobody;
+  };
+  if (std::ranges::any_of(plan.claims, needs_one_connection)) return;
+  std::set<kube::Request> planned;
+  for (const RequiredClaim& required : plan.claims)
+    for (const kube::Request& read : first_reads(required.request))
+      if (planned.insert(read).second)
+        session.reads().plan({.request = read, .timeout = required.settings.request_timeout, .max_age = max_age});
 }
 
 }  // namespace
@@ -77,7 +83,7 @@ boost::asio::awaitable<void> ClaimCall::acquire_unless_reentrant() {
 }
 
 void ClaimCall::start_acquiring() {
-  host().read_ahead(reads_ahead(plan_));
+  if (!session().options.claim.holding.is_served) read_ahead(session(), plan_);  // `serve` has a cache instead
   holding_.emplace(std::move(plan_.claims), plan_.stop, plan_.started);
   dispatch(Woken{});
 }

@@ -22,6 +22,7 @@ namespace {
 
 constexpr std::size_t max_in_flight = 16;
 constexpr std::size_t connections_for_renewals = 8;
+constexpr std::size_t max_cached_responses = 256;
 constexpr Duration deletion_retry_delay = std::chrono::seconds{2};
 // After this time without a response, all queued calls begin. Each then fails with its own timeout and message.
 constexpr Duration stall_timeout = std::chrono::seconds{5};
@@ -127,13 +128,19 @@ void RequestQueue::watch_for_stall() {
 
 bool RequestQueue::reply_from_cache(const Entry& entry) {
   if (entry.reuse_for <= Duration{0}) return false;
-  const kube::Response* cached = cache_.find(entry.sending.request, kube::mono_now());
-  if (cached == nullptr) return false;
+  const auto found = cache_.find(entry.sending.request);
+  if (found == cache_.end() || kube::mono_now() >= found->second.until) return false;
   // A cached reply counts as in flight. Otherwise all new calls would begin before the first of them has sent its next
   // request.
   ++in_flight_;
-  deliver(entry, *cached);
+  deliver(entry, found->second.response);
   return true;
+}
+
+void RequestQueue::cache_response(const Entry& entry, const kube::Response& response) {
+  if (entry.reuse_for == Duration{0} || response.status >= 300) return;
+  if (cache_.size() == max_cached_responses) cache_.clear();
+  cache_[entry.sending.request] = {response, kube::mono_now() + entry.reuse_for};
 }
 
 boost::asio::awaitable<void> RequestQueue::send_renewal(Entry entry) {
@@ -145,8 +152,7 @@ boost::asio::awaitable<void> RequestQueue::send_queued(Entry entry) {
   auto response = co_await session_.client->send(entry.sending.request, entry.sending.time);
   if (response) {
     last_response_at_ = kube::mono_now();
-    if (entry.reuse_for > Duration{0})
-      cache_.store(entry.sending.request, *response, last_response_at_ + entry.reuse_for);
+    cache_response(entry, *response);
   }
   deliver(entry, std::move(response));
 }

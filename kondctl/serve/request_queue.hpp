@@ -3,10 +3,10 @@
 #include "kondctl/client/session.hpp"
 #include "kondctl/protocol/machine/driver_interface.hpp"
 #include "kondctl/protocol/machine/fair_queue.hpp"
-#include "kondctl/protocol/machine/response_cache.hpp"
 #include "kube/os/clock.hpp"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -44,8 +44,14 @@ class RequestQueue {
   [[nodiscard]] bool is_logged_in() const { return is_logged_in_; }
 
  private:
+  struct CachedResponse {
+    kube::Response response;
+    MonoTime until;
+  };
+
   void advance();  // sends queued requests and begins queued calls, as far as the limit allows
   bool reply_from_cache(const Entry& entry);
+  void cache_response(const Entry& entry, const kube::Response& response);
   void deliver(const Entry& entry, Result<kube::Response> response);
   void watch_for_stall();
   void retry_later(kube::Request deletion);
@@ -59,7 +65,7 @@ class RequestQueue {
   std::vector<kube::Request> deletions_to_retry_;
   kube::BootTimer retry_timer_;                                              // runs while deletions wait for a retry
   std::shared_ptr<const void> permanent_sender_ = std::make_shared<bool>();  // for deletions that outlive their call
-  ResponseCache cache_;
+  std::map<kube::Request, CachedResponse> cache_;
   kube::BootTimer stall_timer_;  // lets all queued calls begin if the API server stops responding
   MonoTime last_response_at_;    // or when no request was in flight, if that is later
   std::size_t in_flight_ = 0;

@@ -199,7 +199,8 @@ void ClaimMachine::Impl::confirm(std::vector<std::string> enclosing) {
 }
 
 AcquireState ClaimMachine::Impl::state() const {
-  AcquireState state{.is_withdrawn = stage_ == Stage::withdrawing, .work = context_.request.work};
+  AcquireState state{
+      .is_withdrawn = stage_ == Stage::withdrawing, .work = context_.request.work, .user = context_.request.user};
   if (view() == nullptr) return state;
   state.uid = view()->claim.metadata.uid;
   const auto& status = view()->claim.status;

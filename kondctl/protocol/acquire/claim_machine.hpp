@@ -75,6 +75,7 @@ struct AcquireState {
   bool is_withdrawn = false;  // the machine has given up, and deletes the claim
   core::ReservationState reservation = core::ReservationState::waiting;
   core::WorkAge work;                           // when the work was created; known once the claim exists
+  std::string user = {};                        // ClaimRequest::user
   std::string uid = {};                         // known once the claim exists
   std::optional<std::string> undecidable = {};  // why the operator cannot decide on the queued claim
 };

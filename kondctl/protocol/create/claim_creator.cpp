@@ -19,7 +19,7 @@ constexpr int max_finds_without_pause = 4;
 }  // namespace
 
 Operation ClaimCreator::first_operation(const ClaimRequest& request) {
-  if (request.own_only && !request.pod) return Operation::identify;
+  if (request.own_only && !request.pod && request.user.empty()) return Operation::identify;
   return request.reserved_name.empty() ? Operation::create : Operation::get_reserved;
 }
 

@@ -111,6 +111,7 @@ void MultiClaimMachine::resume_part(std::size_t index, const MachineEvent& event
   if (required.inspect) required.inspect(next);
   const AcquireState state = attempt.acquiring->state();
   if (work_.created == 0) work_ = state.work;
+  if (user_.empty()) user_ = state.user;
   if (required.request.kind->closes && state.has_verdict) opening_ = Opening{};
   attempt.queued_since = state.is_queued ? earlier(attempt.queued_since, now_.mono) : std::nullopt;
   const auto outcome = std::move(next.finish);
@@ -354,6 +355,7 @@ void MultiClaimMachine::start_attempt(std::size_t index, core::Intent intent) {
   // All claims with an identity state the same age of the work, which is the time of the first claim.
   required.request.work = required.has_identity ? work_ : core::WorkAge{};
   ClaimRequest request = required.request;
+  if (request.own_only) request.user = user_;
   request.enclosing = enclosing_of(index);
   request.is_after_opening = opening_ && index == 0 && index < reserved_from_;
   attempt.is_announced = intent == core::Intent::announce;

@@ -117,6 +117,7 @@ class MultiClaimMachine {
   std::size_t closing_ = 0;        // the number of parts from `reserved_from_` on whose primitives can close
   MonoTime started_;
   core::WorkAge work_;  // the age of the work, taken from the first claim
+  std::string user_;    // likewise
   int yields_ = 0;      // how often a reservation was given back because it blocked others for too long
   std::optional<Opening> opening_;
   std::optional<Undecidable> undecidable_;  // set until the machine starts over

@@ -65,11 +65,10 @@ def taken(primitive, **spec):
     primitive.release("other")
 
 
-def test_reads_the_user_and_each_primitive_once_and_before_its_first_claim(three):
+def test_reads_the_user_and_each_primitive_once(three):
     log = three.a.kondctl("run", "-v", *WITH, "--", "true").stderr
-    requests = re.findall(r"\b(GET|POST) \S*?/(selfsubjectreviews|leases/\w+|semaphores/db|leaserequests|permits)(?:\?fieldValidation\S*)?$", log, re.MULTILINE)
-    assert sorted(what for _, what in requests[:4]) == ["leases/a", "leases/b", "selfsubjectreviews", "semaphores/db"], log
-    assert [method for method, _ in requests[4:]] == ["POST"] * 3, log
+    requests = re.findall(r"\b(?:GET|POST) \S*/(selfsubjectreviews|leases/\w+|semaphores/db)$", log, re.MULTILINE)
+    assert requests == ["leases/a", "selfsubjectreviews", "leases/b", "semaphores/db"], log
 
 
 @pytest.mark.main

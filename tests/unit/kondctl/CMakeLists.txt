@@ -26,7 +26,6 @@ konductor_test(NAME unit_kondctl_claim
     protocol/machine/absence_test.cpp
     protocol/machine/exit_codes_test.cpp
     protocol/machine/fair_queue_test.cpp
-    protocol/machine/response_cache_test.cpp
     protocol/machine/progress_test.cpp
     protocol/machine/shared_watch_test.cpp
     protocol/machine/watch_tracker_test.cpp
