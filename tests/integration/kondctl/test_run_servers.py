@@ -142,8 +142,9 @@ def test_a_step_in_its_own_session_is_stopped_with_the_command(world, operator, 
 
 def test_a_step_that_starts_after_the_first_signal_is_killed_with_the_command(world, operator, ns):
     world.api.create(ns, "semaphores", semaphore("q", 1))
+    # If the signal arrives during print(), Python may run the handler only after the next sleep. So the sleeps are short.
     retries = python("import signal\nsignal.signal(signal.SIGINT, lambda *_: Popen(SCRIPT, start_new_session=True) and signal.signal(2, signal.SIG_IGN))\n"
-                     "print('ready', flush=True); time.sleep(60)", STAYS)
+                     "print('ready', flush=True)\nfor _ in range(1200): time.sleep(0.05)", STAYS)
     with Command(world, ns, "q", words=retries) as command:
         command.process.stdout.readline()
         command.signal(signal.SIGINT)
