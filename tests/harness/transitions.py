@@ -22,20 +22,33 @@ class History(threading.Thread):
         # A kind that was just installed is answered with 429 for a moment.
         served = lambda: (answer := world.api.request("GET", path, expect_ok=False))[0] == 200 and answer[1]
         version = wait_for(f"{plural} are served", served)["metadata"]["resourceVersion"]
-        self.connection = http.client.HTTPSConnection(world.api.host.hostname, world.api.host.port, context=world.api.context)
-        self.connection.request("GET", f"{path}?watch=1&resourceVersion={version}&timeoutSeconds=10000")
+        self.api, self.path, self.version, self.is_closed = world.api, path, version, False
+        self.connect()
+
+    def connect(self):
+        self.connection = http.client.HTTPSConnection(self.api.host.hostname, self.api.host.port, context=self.api.context)
+        self.connection.request("GET", f"{self.path}?watch=1&resourceVersion={self.version}&timeoutSeconds=10000")
         self.socket = self.connection.sock
         self.answer = self.connection.getresponse()
 
+    def read(self):
+        """Reads one stream to its end, and returns whether it had an event."""
+        before = len(self.events)
+        while not self.is_closed and (line := self.answer.readline()):
+            event = json.loads(line)
+            self.version = int(event["object"]["metadata"]["resourceVersion"])
+            with self.changed:
+                self.heard[self.version] = time.monotonic()
+                self.events.append((self.version, event["type"], event["object"]))
+                self.changed.notify_all()
+        return len(self.events) > before
+
     def run(self):
         try:
-            while line := self.answer.readline():
-                event = json.loads(line)
-                version = int(event["object"]["metadata"]["resourceVersion"])
-                with self.changed:
-                    self.heard[version] = time.monotonic()
-                    self.events.append((version, event["type"], event["object"]))
-                    self.changed.notify_all()
+            # The API server ends a watch that falls behind in a burst. A new watch from the last version misses nothing.
+            while self.read() and not self.is_closed:
+                self.connection.close()
+                self.connect()
         except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
             self.error = error
         with self.changed:
@@ -48,6 +61,7 @@ class History(threading.Thread):
         in_time(self.wait(lambda: not versions or (self.events and self.events[-1][0] >= max(versions)), 30), "the watch is behind")
 
     def close(self):
+        self.is_closed = True
         # Closing the connection would wait for the reader.
         with contextlib.suppress(OSError):
             self.socket.shutdown(socket.SHUT_RDWR)
