@@ -1,6 +1,7 @@
 #include "kube/http/server_source.hpp"
 
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 namespace konductor::kube {
@@ -54,12 +55,12 @@ Result<void> ServerSource::apply(TlsSettings settings) {
 
 std::shared_ptr<const Server> ServerSource::server(MonoTime now) {
   // The user sees an error about unusable new files only once the server rejects the old ones.
-  if (now >= read_again_) static_cast<void>(read(now));
+  if (now >= read_again_) std::ignore = read(now);
   return server_;
 }
 
 bool ServerSource::renew(const std::shared_ptr<const Server>& refused, MonoTime now) {
-  if (has_files(access_)) static_cast<void>(read(now));
+  if (has_files(access_)) std::ignore = read(now);
   return server_ != refused;
 }
 
