@@ -19,6 +19,7 @@ foreach(plugin ${simulated_plugins} assembly bookshelf budget market token-bucke
   string(MAKE_C_IDENTIFIER konductor_sim_${plugin} symbol)
   add_custom_command(OUTPUT ${symbol}.o
     COMMAND ${CMAKE_OBJCOPY} --redefine-sym konductor_plugin_v1=${symbol}
+      --redefine-sym __odr_asan_gen_konductor_plugin_v1=__odr_asan_gen_${symbol} # the address sanitizer of clang, and of g++
       --redefine-sym __odr_asan.konductor_plugin_v1=__odr_asan.${symbol} $<TARGET_OBJECTS:${plugin}> ${symbol}.o
     DEPENDS ${plugin}
     VERBATIM)
