@@ -75,6 +75,13 @@ typedef struct konductor_note {
   char version[32];
 } konductor_note;
 
+/* The address sanitizer of clang would pad and realign the note, which makes it unreadable. */
+#ifdef __clang__
+#define KONDUCTOR_DETAIL_UNPADDED __attribute__((no_sanitize("address")))
+#else
+#define KONDUCTOR_DETAIL_UNPADDED
+#endif
+
 /* Emits the note. Once in a plugin, at file scope; name and version are string literals equal to those in
  * konductor_plugin_v1. */
 #define KONDUCTOR_DECLARE_NOTE(plugin_name, plugin_version, oldest_host_minor)                 \
@@ -85,6 +92,7 @@ typedef struct konductor_note {
     char owner[12];                                                                            \
     konductor_note descriptor;                                                                 \
   };                                                                                           \
+  KONDUCTOR_DETAIL_UNPADDED                                                                    \
   __attribute__((section(".note.konductor"), used,                                             \
                  aligned(4))) static const struct konductor_note_section konductor_note_v1 = { \
       sizeof(KONDUCTOR_NOTE_NAME),                                                             \
