@@ -6,6 +6,7 @@ konductor_library(kondctl_claim
     protocol/acquire/claim_context.cpp
     protocol/acquire/claim_machine.cpp
     protocol/acquire/claim_messages.cpp
+    protocol/acquire/existing_claim.cpp
     protocol/acquire/grant_wait.cpp
     protocol/hold/held_claim.cpp
     protocol/hold/hold_machine.cpp
@@ -63,6 +64,7 @@ konductor_library(kondctl_claim
     protocol/acquire/claim_context.hpp
     protocol/acquire/claim_machine.hpp
     protocol/acquire/claim_messages.hpp
+    protocol/acquire/existing_claim.hpp
     protocol/acquire/grant_wait.hpp
     protocol/hold/held_claim.hpp
     protocol/hold/hold_machine.hpp

@@ -12,14 +12,10 @@
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
-namespace {
 
-/// Returns GET /apis: the aggregated discovery, which lists the resources of each group too.
 kube::Request list_api_groups() {
   return kube::ApiCatalogue::requests().back();
 }
-
-}  // namespace
 
 void read_kinds_ahead(const Session& session) {
   read_once_ahead(session, list_api_groups());

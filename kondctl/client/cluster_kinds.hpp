@@ -9,6 +9,9 @@
 
 namespace konductor::kondctl {
 
+/// Returns GET /apis: the aggregated discovery, which lists the resources of each group too.
+[[nodiscard]] kube::Request list_api_groups();
+
 /// Finds the Konductor kinds that the cluster serves and `loaded` lacks. Makes one short request, and two more if a
 /// kind is missing. Finds none if the API server does not respond.
 [[nodiscard]] MissingKinds find_missing_kinds(Session& session, std::span<const core::KindDeclaration> loaded);

@@ -126,11 +126,7 @@ std::optional<DryRunVerdicts> dry_run(std::span<const core::Claim* const> claims
 }
 
 std::optional<std::string> find_done(const ClaimRequest& request, const core::Primitive& primitive,
-                                     const core::SpecSchemas& schemas, kube::WallTime now) {
-  // The operator's plugin may be newer, and a field that this one ignores could make the work run again.
-  const auto* spec = kube::find_path(*primitive.object, "spec");
-  if (spec != nullptr && !core::first_unknown(*spec, schemas, core::CrdRead::before_object).empty())
-    return std::nullopt;
+                                     const std::function<core::SpecSchemas()>& schemas, kube::WallTime now) {
   nlohmann::json object = compose_claim(request, now);
   object["metadata"].update({{"uid", "trial"}, {"resourceVersion", "1"}, {"creationTimestamp", kube::to_rfc3339(now)}});
   const auto claim = core::parse_claim(object, *request.kind);
@@ -140,6 +136,10 @@ std::optional<std::string> find_done(const ClaimRequest& request, const core::Pr
   if (!decision || decision->plan.state || !decision->plan.dependencies.empty()) return std::nullopt;
   const auto done = std::ranges::find(decision->plan.verdicts, core::VerdictKind::satisfied, &core::Verdict::kind);
   if (done == decision->plan.verdicts.end()) return std::nullopt;
+  // The operator's plugin may be newer, and a field that this one ignores could make the work run again.
+  const auto* spec = kube::find_path(*primitive.object, "spec");
+  if (spec != nullptr && !core::first_unknown(*spec, schemas(), core::CrdRead::before_object).empty())
+    return std::nullopt;
   return kube::one_line(done->message);
 }
 

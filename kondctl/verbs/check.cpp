@@ -5,6 +5,7 @@
 #include "kondctl/check/objects.hpp"
 #include "kondctl/check/permissions.hpp"
 #include "kondctl/check/rules.hpp"
+#include "kondctl/client/cluster_kinds.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/protocol/create/claim_name.hpp"
 #include "kondctl/protocol/create/claim_owner.hpp"
@@ -13,7 +14,6 @@
 #include "kube/client/election_record.hpp"
 #include "kube/client/paged_list.hpp"
 #include "kube/os/clock.hpp"
-#include "kube/values/api_catalogue.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -286,10 +286,9 @@ void gather_evidence(Session& session, const CheckOptions& options, Evidence& ev
   evidence.caller = read(compose_read_request(Operation::identify, {}), "ask for the name of the user");
   if (check_server(evidence).status == CheckStatus::failed) return;
   // Only now are requests sent together, so a wrong address or login costs only two of them.
-  const kube::Request api_groups = kube::ApiCatalogue::requests().back();  // GET /apis
-  read.ahead(api_groups);
+  read.ahead(list_api_groups());
   plan_installed(read);
-  evidence.discovery = read(api_groups, "list the API groups");
+  evidence.discovery = read(list_api_groups(), "list the API groups");
   if (served_kinds(evidence).empty()) return;
   read_installed(read, evidence);
   find_operator(read, evidence);

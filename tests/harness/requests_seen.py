@@ -3,13 +3,13 @@ import contextlib
 
 import fault_proxy
 
-from harness.loop_thread import LoopThread
+from harness.rounds import through
 
 
 @contextlib.contextmanager
 def requests_seen(world):
     """Gives a kubeconfig, and the growing list of (method, path) of all requests that are made with it."""
-    seen, folder = [], world.dir / "requests"
+    seen = []
 
     class Noting(fault_proxy.Proxy):
         def fault_of(self, number, method, path):
@@ -19,10 +19,5 @@ def requests_seen(world):
         def log(self, *_):
             pass
 
-    arguments = fault_proxy.parse_arguments(["--kubeconfig", str(world.kubeconfig), "--out", str(folder)])
-    with contextlib.closing(LoopThread()) as background:
-        proxy, server = background.run(fault_proxy.listen(arguments, Noting))
-        try:
-            yield folder / "kubeconfig", seen
-        finally:
-            background.run(fault_proxy.end(proxy, server))
+    with through(Noting, world) as (kubeconfig, _):
+        yield kubeconfig, seen
