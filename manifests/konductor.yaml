@@ -1875,7 +1875,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: once
-    sync.konductor.io/plugin-version: "0.5.4"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onces.sync.konductor.io
@@ -2299,7 +2299,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: onces.sync.konductor.io
     sync.konductor.io/plugin: once
-    sync.konductor.io/plugin-version: "0.5.4"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: onceclaims.sync.konductor.io
@@ -3444,7 +3444,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: rwlock
-    sync.konductor.io/plugin-version: "0.5.3"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlocks.sync.konductor.io
@@ -3815,7 +3815,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: rwlocks.sync.konductor.io
     sync.konductor.io/plugin: rwlock
-    sync.konductor.io/plugin-version: "0.5.3"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: rwlockclaims.sync.konductor.io

@@ -6,6 +6,7 @@
 #include "kube/values/resource_version.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <unordered_set>
 
 // A decision has three steps:
@@ -107,16 +108,38 @@ class DecisionBuilder {
     const auto holders = shown.begin() + static_cast<std::ptrdiff_t>(shown_waiting);
     std::ranges::sort(holders, shown.end(), ClaimIndex::ServedFirst{});
     std::ranges::inplace_merge(shown, holders, ClaimIndex::ServedFirst{});
-    std::ranges::sort(sums_, {}, &PartitionSum::value);
 
     // Step 4: show the chosen claims, and count all others.
     facts_.reserve(shown.size());
     for (auto* known : shown) add(*known);
     decision_.holding += claims.holding() - (shown.size() - shown_waiting);  // add() has counted the shown holders
-    left_out_.from = facts_.size();
-    left_out_.is_partitioned = true;
-    left_out_.partitions = sums_;
-    leave_out_waiting(claims.waiting().size() - shown_waiting, view);
+    finish_partitions(claims.waiting().size() - shown_waiting, view);
+  }
+
+  /// Shows the claims that KONDUCTOR_SEES_FIRST_OF_EACH names. It visits each claim, but that costs little beside
+  /// passing a claim to the plugin and handling its verdict.
+  void add_first_of_each(const ClaimIndex& claims, const ClaimView& view) {
+    std::unordered_map<const Partition*, std::size_t> shown;  // how many claims that may wait
+    std::size_t hidden = 0;
+    for (auto* known : claims.all()) {
+      const Partition* const partition = known->partition;
+      if (known->claim.status.phase != Phase::pending) {
+        if (partition == nullptr || partition->holders.size() <= few_in_partitions) add(*known);
+      } else if (std::size_t& count = shown[partition]; count < few_in_partitions || known->open) {
+        const std::size_t before = decision_.waiting;
+        add(*known);
+        if (known->claim.spec.wait) count += decision_.waiting - before;
+      } else {
+        ++hidden;
+      }
+    }
+    for (const auto& [value, partition] : claims.partitions()) {
+      if (partition.holders.size() <= few_in_partitions) continue;
+      sums_.push_back({value, partition.held_units});
+      left_out_.held_units += partition.held_units;
+      decision_.holding += partition.holders.size();
+    }
+    finish_partitions(hidden, view);
   }
 
   /// Calls the plugin with the claims that were added. Call this once.
@@ -168,6 +191,14 @@ class DecisionBuilder {
     facts.uid = uid;
     facts.key = key;
     return facts;
+  }
+
+  void finish_partitions(std::size_t hidden, const ClaimView& view) {
+    std::ranges::sort(sums_, {}, &PartitionSum::value);
+    left_out_.from = facts_.size();
+    left_out_.is_partitioned = true;
+    left_out_.partitions = sums_;
+    leave_out_waiting(hidden, view);
   }
 
   /// Counts the `hidden` claims, which the plugin does not see, as waiting. Those with a pending grant do not wait.
@@ -310,7 +341,11 @@ Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& vi
   // The plugin answers each attempt with a final plan, or asks for more claims, for partitions, or for all claims.
   for (std::size_t count = std::max(1U, input.first_claims);; count *= growth) {
     DecisionBuilder builder(input, std::min(count, waiting));
-    builder.add_first(claims, count, view);
+    if (input.kind.sees_each_partition) {
+      builder.add_first_of_each(claims, view);
+    } else {
+      builder.add_first(claims, count, view);
+    }
     auto decision = builder.finish();
     if (decision && decision->plan.asks_for_partitions) decision = decide_on_partitions(input, claims, view);
     if (decision && decision->plan.asks_for_all) return decide(input);

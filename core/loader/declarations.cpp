@@ -125,7 +125,10 @@ ClaimOwner claim_owner_of(const konductor_kind& from, Reader& reader) {
 }
 
 void read_claim_visibility(const konductor_kind& from, KindDeclaration& kind, Reader& reader) {
-  kind.sees_first = from.sight == KONDUCTOR_SEES_FIRST;
+  kind.sees_each_partition = from.sight == KONDUCTOR_SEES_FIRST_OF_EACH;
+  kind.sees_first = from.sight == KONDUCTOR_SEES_FIRST || kind.sees_each_partition;
+  if (kind.sees_each_partition && kind.min_host_minor < 7)
+    reader.fail("sight: KONDUCTOR_SEES_FIRST_OF_EACH needs plugin ABI 1.7: raise the plugin's min_host_minor");
   if (!kind.sees_first && from.sight != KONDUCTOR_SEES_ALL)
     reader.fail("sight: this host does not know " + std::to_string(from.sight));
   if (kind.sees_first && from.mode != KONDUCTOR_MODE_GRANTED)

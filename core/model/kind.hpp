@@ -155,14 +155,15 @@ struct KindDeclaration {
   bool can_yield_name = false;  // the kind gets `yields_name` if any kind of another group has its singular
   /// The host adds some fields to all CRDs. An own_* flag is true if the plugin declares a field of that name itself.
   /// The field is then the plugin's, and the host ignores it.
-  bool own_priority = false;    // spec.priority of the primitive
-  bool own_successor = false;   // spec.successor of a claim
-  bool own_lifetime = false;    // spec.lifetime of either, or status.lifetime of a claim
-  bool own_not_ready = false;   // status.notReady of the primitive
-  bool own_fairness = false;    // spec.fairness of the primitive
-  bool own_namespaces = false;  // spec.allowedNamespaces, or spec.namespace or status.primitiveUID of a claim
-  bool own_amounts = false;     // status.retryAfterSeconds or status.remainder of a claim
-  bool sees_first = false;      // decide() needs only the head of the queue: see decide_on_first()
+  bool own_priority = false;         // spec.priority of the primitive
+  bool own_successor = false;        // spec.successor of a claim
+  bool own_lifetime = false;         // spec.lifetime of either, or status.lifetime of a claim
+  bool own_not_ready = false;        // status.notReady of the primitive
+  bool own_fairness = false;         // spec.fairness of the primitive
+  bool own_namespaces = false;       // spec.allowedNamespaces, or spec.namespace or status.primitiveUID of a claim
+  bool own_amounts = false;          // status.retryAfterSeconds or status.remainder of a claim
+  bool sees_first = false;           // decide() needs only the head of the queue: see decide_on_first()
+  bool sees_each_partition = false;  // with `sees_first`: it needs the head of each partition
   /// The plugin's policy, a pure function. It fails if the spec or the state is invalid, or if the plugin breaks its
   /// contract (Errc::plugin_incompatible), takes too long (Errc::timeout) or cannot be called now (Errc::unavailable).
   std::function<Result<Plan>(const Observation&)> decide;

@@ -110,7 +110,7 @@ struct LeftOut {
   std::int64_t held_units = 0;  // units of the omitted holders
   std::int64_t waiting = 0;     // number of omitted waiting claims
   std::size_t from = 0;         // if `waiting` is not 0: number of claims before the first omitted one
-  bool is_partitioned = false;  // claims were omitted by the rules of KONDUCTOR_SHOW_PARTITIONS
+  bool is_partitioned = false;  // claims were omitted for each partition, and not from the end of the queue
   std::span<const PartitionSum> partitions = {};
 };
 

@@ -31,7 +31,8 @@ using DryRunVerdicts = std::vector<std::pair<const core::Claim*, core::VerdictKi
 /// Returns the plugin's message if the primitive's stored state shows that the work of this new claim is done. Returns
 /// nothing if it does not, or if kondctl cannot be sure that the operator would say the same.
 [[nodiscard]] std::optional<std::string> find_done(const ClaimRequest& request, const core::Primitive& primitive,
-                                                   const std::function<core::SpecSchemas()>& schemas, kube::WallTime now);
+                                                   const std::function<core::SpecSchemas()>& schemas,
+                                                   kube::WallTime now);
 
 /// A queue as the plugin sees it now, by one dry run. `claims` are the holders and the waiting claims.
 class PresentQueue {

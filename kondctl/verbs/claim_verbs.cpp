@@ -27,7 +27,9 @@ ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   settings.state_of_script = state_of_script;
   if (options.kind->holders_report) {
     settings.find_done = [&session](const ClaimRequest& request, const core::Primitive& primitive) {
-      const auto schemas = [&] { return core::spec_schemas(/*served=*/{}, *request.kind, core::ResourceRole::primitive); };
+      const auto schemas = [&] {
+        return core::spec_schemas(/*served=*/{}, *request.kind, core::ResourceRole::primitive);
+      };
       return find_done(request, primitive, schemas, session.client->server_now());
     };
   }

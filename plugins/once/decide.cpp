@@ -76,11 +76,12 @@ std::string success_text(std::string_view key, const KnownSuccess& success) {
 struct Served {
   std::int64_t running = 0;  // holders that have not reported yet
   std::int64_t waiting = 0;
+  bool ends_a_wait = false;  // a claim that has waited is satisfied
 };
 
 /// A holder that has reported still occupies its slot and its key, because its success may not be stored yet.
 Served serve(const Input& input, const Spec& spec, const State& state, const Sink& sink) {
-  Served served;
+  Served served{.waiting = input.left_out_waiting()};
   std::int64_t free = spec.parallel;
   std::unordered_set<std::string_view> taken;  // keys of holders, and of earlier claims that wait
   bool has_unknown_holder = false;             // the host lacks a holder's claim, so it may have any key
@@ -96,6 +97,7 @@ Served serve(const Input& input, const Spec& spec, const State& state, const Sin
     if (!claim.waits()) continue;
     if (const auto success = find_success(state, key_of(claim))) {
       sink.satisfied(claim.index(), success_text(key_of(claim), *success));
+      served.ends_a_wait = served.ends_a_wait || !claim.reason().empty();
       continue;
     }
     const bool is_first_of_key = taken.insert(key_of(claim)).second;
@@ -179,6 +181,7 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   auto state = parse_state(input.state());
   if (!spec || !state) return plugin::Answer::not_understood;
+  if (input.left_out_units() > 0) return plugin::Answer::show_all;  // a sum does not show the holders' reports
 
   const Resets resets = apply_resets(*state, *spec);
   if (!resets.unknown_keys.empty())
@@ -188,6 +191,8 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   // A reset of an unknown key is stored as applied too, so that its warning does not repeat.
   if (resets.has_forgotten || !resets.unknown_keys.empty() || has_recorded) sink.state(to_json(*state));
   const Served served = serve(input, *spec, *state, sink);
+  // The left-out claims of that key are satisfied too.
+  if (served.ends_a_wait && input.left_out_waiting() > 0) return plugin::Answer::show_all;
   publish_status(*spec, *state, served, sink);
   return plugin::Answer::decided;
 }

@@ -93,6 +93,7 @@ constexpr konductor_kind once =
         .identity_field("key")
         .since_field("since")
         .traits(KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS)
+        .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
         .spec(spec_schema)
         .status(status_schema)
         .claim_spec(claim_schema)
@@ -105,4 +106,4 @@ constexpr konductor_kind once =
 }  // namespace
 }  // namespace konductor::once
 
-KONDUCTOR_PLUGIN("once", "0.5.4", 4, &konductor::once::once);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("once", "0.6.0", 7, &konductor::once::once);  // 7: the oldest ABI minor it runs on

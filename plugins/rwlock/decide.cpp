@@ -7,10 +7,9 @@
 #include <cstdint>
 #include <optional>
 
-// To keep a decision cheap, the host at first passes only the first waiting claims, and a sum of the holders. That sum
-// does not tell readers from writers. So decide() then asks for the input in partitions, which group the claims by
-// spec.mode. In that input, only a partition with many holders is replaced by a sum. Each claim has one unit, so a sum
-// of units is a number of holders.
+// To keep a decision cheap, the host groups the claims by spec.mode, and passes only the first waiting claims of each
+// mode. Many holders of one mode are replaced by a sum. Each claim has one unit, so a sum of units is a number of
+// holders.
 namespace konductor::rwlock {
 namespace {
 
@@ -60,9 +59,8 @@ const char* wait_message(const Claim& claim, const Lock& lock) {
 
 plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
   if (!plugin::JsonObject::parse(input.spec())) return plugin::Answer::not_understood;
-  if (!input.has_all() && !input.is_partitioned()) return plugin::Answer::show_partitions;
   Lock lock = left_out_holders(input);
-  std::int64_t waiting = 0;
+  std::int64_t waiting = input.left_out_waiting();
   for (const Claim claim : input) {
     if (claim.holds()) lock.add(claim);
     if (claim.waits()) ++waiting;
@@ -82,6 +80,8 @@ plugin::Answer decide(const plugin::Input& input, const plugin::Sink& sink) {
     lock.add(claim);
     ++grants;
     --waiting;
+    // The next reader may be a left-out one.
+    if (grants == KONDUCTOR_FEW && input.left_out_waiting() > 0) return plugin::Answer::show_all;
   }
 
   sink.status(plugin::JsonWriter()

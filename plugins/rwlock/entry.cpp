@@ -74,7 +74,7 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
                                              "An RWLockClaim asks to read or to write, in the name of one workload, "
                                              "and holds the RWLock once it is granted.")
                                       .primitive_field("rwLock")
-                                      .sees(KONDUCTOR_SEES_FIRST)
+                                      .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
                                       .status(status_schema)
                                       .claim_spec(claim_schema)
                                       .claim_fields(claim_fields)
@@ -86,4 +86,4 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
 }  // namespace
 }  // namespace konductor::rwlock
 
-KONDUCTOR_PLUGIN("rwlock", "0.5.3", 4, &konductor::rwlock::rwlock);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("rwlock", "0.6.0", 7, &konductor::rwlock::rwlock);  // 7: the oldest ABI minor it runs on

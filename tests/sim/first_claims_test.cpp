@@ -1,3 +1,4 @@
+#include "kube/values/json_fields.hpp"
 #include "tests/sim/kinds.hpp"
 #include "tests/support/kind_bench.hpp"
 
@@ -28,12 +29,16 @@ using test::KindBench;
 
 struct Shape {
   bool is_rwlock = false;
+  bool is_once = false;
   std::int64_t keys = 0;     // 0: a Semaphore has no perKey
   std::int64_t permits = 3;  // at first; edits choose up to about twice as many
   std::int64_t per_key = 1;  // likewise
   std::int64_t crowd = 0;    // now and then so many claims come at once
   bool displaces = false;    // whenBusy is KeepNewest or Replace at times
   bool is_shared = false;    // two namespaces take turns
+  std::int64_t one_writer_in = 25;
+
+  [[nodiscard]] bool is_semaphore() const { return !is_rwlock && !is_once; }
 };
 
 /// What the runs of one shape have reached. A comparison without it proves nothing.
@@ -41,13 +46,15 @@ struct Reached {
   std::uint64_t grants = 0;
   std::size_t longest_line = 0;
   // Numbers of decisions on partitions:
-  int with_parked = 0;
+  int with_parked = 0;  // or with other left-out waiting claims
   int with_sums = 0;
   int with_hidden_partitions = 0;
 };
 
 core::KindDeclaration seeing_all(const Shape& shape) {
-  auto kind = (shape.is_rwlock ? rwlock_kind() : semaphore_kind()).declaration;
+  auto kind = semaphore_kind().declaration;
+  if (shape.is_rwlock) kind = rwlock_kind().declaration;
+  if (shape.is_once) kind = once_kind().declaration;
   EXPECT_TRUE(kind.sees_first);
   kind.sees_first = false;
   return kind;
@@ -80,6 +87,7 @@ class Pair {
   Pair(std::uint64_t seed, const Shape& shape, Reached& reached)
       : shape_(shape),
         reached_(reached),
+        claim_plural_(seeing_all(shape).claim.plural),
         all_(seeing_all(shape)),
         first_(seeing_first(shape, reached), two_at_first()),
         random_(seed) {
@@ -121,8 +129,9 @@ class Pair {
     const auto now = std::chrono::duration_cast<seconds>(all_.now.server.time_since_epoch()).count();
     auto made = test::Widget{.uid = uid, .rv = ++rv_, .created_s = now}.object();
     made["spec"] = {{"ttl", "60s"}};
-    if (!shape_.is_rwlock) made["spec"]["permits"] = shape_.permits;
-    if (shape_.keys > 0) made["spec"]["perKey"] = some_per_key();
+    if (shape_.is_once) made["spec"]["parallel"] = shape_.permits;
+    if (shape_.is_semaphore()) made["spec"]["permits"] = shape_.permits;
+    if (shape_.is_semaphore() && shape_.keys > 0) made["spec"]["perKey"] = some_per_key();
     if (shape_.is_shared) made["spec"].update({{"allowedNamespaces", {{"from", "All"}}}, {"fairness", "Namespace"}});
     return made;
   }
@@ -139,7 +148,7 @@ class Pair {
   }
 
   void change_primitive(const char* member, const json& value) {
-    if (primitive_.is_null() || (shape_.is_rwlock && std::string_view(member) != "priority")) return;
+    if (primitive_.is_null() || (!shape_.is_semaphore() && std::string_view(member) != "priority")) return;
     if (value.is_null()) {
       primitive_["spec"].erase(member);
     } else {
@@ -202,7 +211,9 @@ class Pair {
     auto& spec = permit["spec"];
     if (shape_.is_rwlock) {
       spec["rwLock"] = "w";
-      spec["mode"] = below(25) == 0 ? "Write" : "Read";
+      spec["mode"] = below(shape_.one_writer_in) == 0 ? "Write" : "Read";
+    } else if (shape_.is_once) {
+      spec["once"] = "w";
     } else {
       spec["semaphore"] = "w";
       spec["permits"] = below(4) == 0 ? 1 + below(shape_.keys > 0 ? 3 : 6) : 1;
@@ -232,9 +243,20 @@ class Pair {
     each([&](KindBench& bench) { bench.ticket_gone(gone, rv_); });
   }
 
+  /// Returns the holder that has reported, or else `other`.
+  json* report_an_outcome(json& other) {
+    for (auto& [name, claim] : permits_) {
+      if (kube::text_at(claim, "status.phase") != "Granted" || claim["spec"].contains("outcome")) continue;
+      claim["spec"]["outcome"] = below(5) == 0 ? "Succeeded" : "Failed";
+      return &claim;
+    }
+    return &other;
+  }
+
   void renew() {
     json* permit = some_permit();
     if (permit == nullptr) return;
+    if (shape_.is_once) permit = report_an_outcome(*permit);
     (*permit)["spec"]["renewTime"] = "1970-01-01T01:00:00." + std::to_string(100'000 + below(800'000)) + "Z";
     (*permit)["metadata"]["resourceVersion"] = std::to_string(++rv_);
     each([&](KindBench& bench) { bench.ticket(*permit); });
@@ -254,7 +276,7 @@ class Pair {
   void answer(const Outgoing& out) {
     const auto about = test::about(out);
     if (about.ends_with("/events")) return each([&](KindBench& bench) { bench.answer(out, test::body(out)); });
-    const std::string claims = shape_.is_rwlock ? "rwlockclaims" : "permits";
+    const std::string& claims = claim_plural_;
     if (about.ends_with(claims)) return answer_list(out);
     const bool is_claim = about.contains(claims);
     const auto begin = about.find('/', is_claim ? about.find(claims) : 0) + 1;
@@ -289,6 +311,7 @@ class Pair {
 
   Shape shape_;
   Reached& reached_;
+  std::string claim_plural_;
   KindBench all_;
   KindBench first_;
   std::mt19937_64 random_;
@@ -350,6 +373,14 @@ TEST(Partitions, of_namespaces_that_take_turns_lead_to_the_same_requests_as_all_
 
 TEST(Partitions, of_readers_and_writers_lead_to_the_same_requests_as_all_claims) {
   EXPECT_GT(compare({.is_rwlock = true, .crowd = 50}, 4).with_sums, 20);
+  for (const std::int64_t one_writer_in : {2, 60})
+    EXPECT_GT(compare({.is_rwlock = true, .crowd = 90, .one_writer_in = one_writer_in}, 2).with_parked, 20);
+}
+
+TEST(Partitions, of_a_once_lead_to_the_same_requests_as_all_claims) {
+  for (const auto& [keys, parallel] : {std::pair(0, 1), std::pair(3, 1), std::pair(6, 3)})
+    EXPECT_GT(compare({.is_once = true, .keys = keys, .permits = parallel, .crowd = 120}, 4).with_parked, 10)
+        << keys << " keys";
 }
 
 }  // namespace

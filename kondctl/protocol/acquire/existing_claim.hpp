@@ -8,6 +8,7 @@
 namespace konductor::kondctl {
 
 /// Decides whether to adopt, replace or refuse this holder's existing claim with the requested name.
-[[nodiscard]] ExistingClaim evaluate_existing(const nlohmann::json& object, const ClaimSnapshot& view, const ClaimContext& context);
+[[nodiscard]] ExistingClaim evaluate_existing(const nlohmann::json& object, const ClaimSnapshot& view,
+                                              const ClaimContext& context);
 
 }  // namespace konductor::kondctl

@@ -61,10 +61,10 @@ class Input {
   [[nodiscard]] Claim operator[](std::size_t index) const noexcept { return {*input_->claims[index], index}; }
   [[nodiscard]] Iterator begin() const noexcept { return {input_->claims, 0}; }
   [[nodiscard]] Iterator end() const noexcept { return {input_->claims, input_->claim_count}; }
-  /// The units of the claims that hold and are not in this range. Each such claim counts at least 1. Always 0 unless
-  /// the kind declares KONDUCTOR_SEES_FIRST.
+  /// The units of the claims that hold and are not in this range. Each such claim counts at least 1. Always 0 with
+  /// KONDUCTOR_SEES_ALL.
   [[nodiscard]] std::int64_t left_out_units() const noexcept { return leaves_out() ? input_->left_out_units : 0; }
-  /// The number of claims that wait and are not in this range. Always 0 unless the kind declares KONDUCTOR_SEES_FIRST.
+  /// The number of claims that wait and are not in this range. Always 0 with KONDUCTOR_SEES_ALL.
   [[nodiscard]] std::int64_t left_out_waiting() const noexcept { return leaves_out() ? input_->left_out_waiting : 0; }
   /// Only claims below this index may be granted, because left-out claims come before the others.
   [[nodiscard]] std::size_t left_out_from() const noexcept {
@@ -72,7 +72,7 @@ class Input {
   }
   /// Whether the range has all claims. If it has not, decide may return Answer::show_all.
   [[nodiscard]] bool has_all() const noexcept { return left_out_units() == 0 && left_out_waiting() == 0; }
-  /// Whether this input is the answer to Answer::show_partitions.
+  /// Whether this input is the answer to Answer::show_partitions, or for KONDUCTOR_SEES_FIRST_OF_EACH.
   [[nodiscard]] bool is_partitioned() const noexcept {
     constexpr std::size_t end = offsetof(konductor_input, partition_count) + sizeof(std::size_t);
     return input_->struct_size >= end && input_->is_partitioned != 0;

@@ -44,7 +44,7 @@ extern "C" {
  * most the host's minor. Raise `min_host_minor` only to use a newer feature, not because the header is newer. "Since
  * minor N" marks what older hosts lack; a plugin that relies on it sets `min_host_minor` to N. */
 #define KONDUCTOR_ABI_MAJOR 1
-#define KONDUCTOR_ABI_MINOR 6
+#define KONDUCTOR_ABI_MINOR 7
 
 #define KONDUCTOR_EXPORT __attribute__((visibility("default")))
 

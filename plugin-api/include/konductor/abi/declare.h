@@ -67,7 +67,13 @@ enum {
   /* For KONDUCTOR_MODE_GRANTED: holders, and claims far back in the queue, are only summed in `left_out_units` and
    * `left_out_waiting`. A decision then costs the same for any number of claims. A left-out claim keeps its last
    * verdict, so a wait verdict may depend only on its claim and the spec. Since minor 2; older hosts pass all. */
-  KONDUCTOR_SEES_FIRST = 1
+  KONDUCTOR_SEES_FIRST = 1,
+  /* Like KONDUCTOR_SEES_FIRST, but for each partition: see konductor_partition. The claims without a value count as one
+   * more partition. Since minor 7. The input has `is_partitioned`, and decide may return KONDUCTOR_SHOW_ALL. It has:
+   *  - the first KONDUCTOR_FEW claims of each partition that may wait, and later claims that need a verdict. The host
+   *    lets decide grant any of them, so decide must take care that none overtakes a left-out claim;
+   *  - all holders, except that a value with more than KONDUCTOR_FEW holders has their sum in `partitions`. */
+  KONDUCTOR_SEES_FIRST_OF_EACH = 2
 };
 
 /* FROZEN. A type that decide observes by `need`. The operator's role gets permission to read it. An undeclared type is

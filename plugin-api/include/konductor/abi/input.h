@@ -120,7 +120,7 @@ typedef struct konductor_input {
   /* If `left_out_waiting` is not 0: how many of `claims` precede the first omitted waiting claim. Later waiting claims
    * are passed only because they need a verdict. Granting one of them is a breach. */
   size_t left_out_from;
-  /* Since minor 4. 1: this input is the answer to KONDUCTOR_SHOW_PARTITIONS. */
+  /* Since minor 4. 1: this input is the answer to KONDUCTOR_SHOW_PARTITIONS, or for KONDUCTOR_SEES_FIRST_OF_EACH. */
   int32_t is_partitioned;
   uint32_t padding;
   const konductor_partition* partitions; /* their units are part of `left_out_units` */

@@ -39,6 +39,8 @@ TEST(FirstClaims, are_refused_where_claims_are_counted_and_where_the_word_is_unk
   EXPECT_THAT(declare_kind(counted.kind, "plugin lamps", still).error().detail,
               HasSubstr("sight: KONDUCTOR_SEES_FIRST is only for"));
   Lamp lamp;
+  lamp.kind.sight = KONDUCTOR_SEES_FIRST_OF_EACH;
+  EXPECT_THAT(declare_kind(lamp.kind, "plugin lamps", still, 6).error().detail, HasSubstr("needs plugin ABI 1.7"));
   lamp.kind.sight = 7;
   EXPECT_THAT(declare_kind(lamp.kind, "plugin lamps", still).error().detail, HasSubstr("does not know 7"));
 }

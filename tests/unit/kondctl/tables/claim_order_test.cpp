@@ -231,7 +231,8 @@ TEST(FindDone, trusts_only_a_verdict_on_a_stored_state_and_a_known_spec) {
     request.primitive = {"team", "q"};
     request.claim = {"team", "new"};
     const auto known = std::make_shared<const json>(json{{"properties", {{known_field, json::object()}}}});
-    return find_done(request, core::parse_primitive(std::make_shared<const json>(widget)).value(), [&] { return core::SpecSchemas{known, {}, {}}; }, {});
+    return find_done(request, core::parse_primitive(std::make_shared<const json>(widget)).value(),
+                     [&] { return core::SpecSchemas{known, {}, {}}; }, {});
   };
   EXPECT_THAT(find(done), testing::Optional(testing::MatchesRegex("it succeeded[^\n]+yesterday")));
   EXPECT_EQ(find(done, "colour"), std::nullopt);
