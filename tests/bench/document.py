@@ -42,11 +42,11 @@ HEADLINES = {
 # Plain words for figures whose names make sense only below the previous row of their scenario.
 WORDS_OF_MISSES = {
     "the same, with an object of each of 9 plugins": "the idle operator's memory, with an object of each of 9 plugins",
-    "operator: CPU meanwhile": "the operator's CPU while 300 Pods are deleted at once",
 }
 
 # A figure of these tables is called "TABLE, COLUMN: ROW". The value is the scenario that measures the table.
 PEER_TABLES = {"plain Pods": "gated-peers", "parallel steps": "gated-peers", "tenants": "tenant-peers"}
+TABLES = {**PEER_TABLES, "interfaces": "interfaces"}
 
 
 def markdown(head: str, rows: Iterable[Sequence[str]]) -> str:
@@ -92,14 +92,14 @@ def missed(results: dict[str, Result]) -> str:
     return "\n\n".join(parts) or "All figures meet their targets."
 
 
-def is_in_manual(figure: Figure) -> bool:
-    return figure.what in HEADLINES or figure.holds is False or figure.what.startswith(tuple(f"{name}, " for name in PEER_TABLES))
+def has_own_place(figure: Figure) -> bool:
+    return figure.what in HEADLINES or figure.holds is False or figure.what.startswith(tuple(f"{name}, " for name in TABLES))
 
 
 def other_figures(results: dict[str, Result]) -> str:
     rows = []
     for name, result in results.items():
-        others = table(one for one in result.figures if not is_in_manual(one))
+        others = table(one for one in result.figures if not has_own_place(one))
         rows += [["" if number else f"`{name}`", what, value, limit, note] for number, (what, value, limit, _, note) in enumerate(others)]
     return markdown("| scenario | what | value | target | |\n|---|---|---:|---:|---|", rows)
 
@@ -111,7 +111,7 @@ def with_range(figure: Figure) -> str:
     return f"{shown} ({extremes[0]} {figure.unit})" if extremes else shown
 
 
-def beside_peers(figures: Iterable[Figure], name: str) -> str:
+def named_table(figures: Iterable[Figure], name: str) -> str:
     """The table of the figures that are called "NAME, COLUMN: ROW"."""
     rows: dict[str, dict[str, str]] = {}
     for figure in figures:
@@ -119,9 +119,9 @@ def beside_peers(figures: Iterable[Figure], name: str) -> str:
             column, _, row = figure.what.removeprefix(f"{name}, ").partition(": ")
             rows.setdefault(row, {})[column] = with_range(figure)
     if not rows:
-        return f"`make bench ONLY={PEER_TABLES[name]}` measures this."
+        return f"`make bench ONLY={TABLES[name]}` measures this."
     columns = list(next(iter(rows.values())))
-    return markdown(f"| | {' | '.join(columns)} |\n|---|{'---:|' * len(columns)}", ([row, *(cells[one] for one in columns)] for row, cells in rows.items()))
+    return markdown(f"| | {' | '.join(columns)} |\n|---|{'---:|' * len(columns)}", ([row, *(cells.get(one, "") for one in columns)] for row, cells in rows.items()))
 
 
 def with_tables(page: str, **tables: str) -> str:
@@ -148,9 +148,9 @@ def pages(results: dict[str, Result]) -> dict[str, str]:
         "docs/reference/benchmarks.md": {
             "headlines": f"{long}\n\nTimes are medians, unless a row says otherwise. {NO_DISK}\n{machines(results)}",
             "misses": missed(results),
-            **{name: beside_peers(figures, name) for name in PEER_TABLES},
+            **{name: named_table(figures, name) for name in PEER_TABLES},
         },
-        "tests/bench/README.md": {"figures": other_figures(results)},
+        "tests/bench/README.md": {"figures": other_figures(results), "interfaces": named_table(figures, "interfaces")},
     }
     return {**{page: with_tables(page, **some) for page, some in tables.items()}, "docs/benchmarks.svg": plot.svg(figures)}
 

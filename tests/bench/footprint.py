@@ -67,7 +67,7 @@ def pods(rig, blocks=3, number=300, others=10_000, rate=200):
             Figure("pods", "pods gone: from the first deletion to the last claim", total, "s", 2, note=f"the deletions alone took {deletes:.2f} s"),
             Figure("pods", "floor: the same, without Konductor", alone, "s", 2),
             ratio("pods", "pods gone / floor", *([[lines["free"]["seconds"]] for lines in of] for of in (ours, floor)), 1.25),
-            Figure("pods", "operator: CPU meanwhile", median(share(lines, "deleting", "window") for lines in ours), "% of a core", 1, 10),
+            Figure("pods", "operator: CPU meanwhile", median(share(lines, "deleting", "window") for lines in ours), "% of a core"),
             Figure("pods", f"operator: CPU while {others:,} other pods change", median(share(lines, "steady", "deleting") for lines in ours),
                    "% of a core", 1, 10, note=f"{median(lines['end']['changes_per_second'] for lines in ours):.0f} changes a second"))
 

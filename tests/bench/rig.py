@@ -31,7 +31,7 @@ class Installation(World):
 class Rig:
     def __init__(self, driver, claims=None):
         self.driver = driver
-        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `window`, `gated*`, `several-locks`, `rules`, `neighbours` and `*peers`; None: as many as their limits are for
+        self.claims = claims  # of the scenarios `scale`, `keys`, `views`, `window`, `interfaces`, `gated*`, `several-locks`, `rules`, `neighbours` and `*peers`; None: as many as their limits are for
         self.figures = []
         self.samples = {}  # name: blocks of milliseconds
         self.world: Any = None  # an Installation while a cluster is up

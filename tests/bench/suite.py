@@ -12,6 +12,7 @@ import gated
 import gathering
 from harness.world import BUILD, ROOT
 import hints
+import interfaces
 import keys
 import latency
 import machine
@@ -68,6 +69,7 @@ SCENARIOS = {
     "gated": gated.handoff,
     "gated-crowd": gated.crowd,
     "several-locks": several_locks.several_locks,
+    "interfaces": interfaces.interfaces,
     "finished": finished.finished,
     "hints": hints.hints,
     "rules": rules.rules,

@@ -115,6 +115,9 @@ def steps_for(kind: str, options: dict[str, Any]) -> tuple[Any, Any, tuple[objec
         return take, take_in_tasks, (calls.rates(options), calls)
     if kind == "window":
         return pass_window, pass_window_in_a_task, (kondctl.window(**options),)
+    if kind in ("barrier", "gate"):
+        awaited = getattr(kondctl, kind)(options["name"], namespace=options["namespace"])
+        return awaited.wait, awaited.wait_async, ()
     fails = options.pop("fail", False)
     return work, work_in_a_task, (KINDS[kind](**options), fails)
 

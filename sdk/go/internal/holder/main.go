@@ -82,6 +82,10 @@ func hold(name string) error {
 		return take(ctx, keyed(client.RateLimit(name, options...)))
 	case "window":
 		return pass(ctx, client.Window(name, options...))
+	case "barrier":
+		return client.Barrier(name).Wait(ctx)
+	case "gate":
+		return client.Gate(name).Wait(ctx)
 	}
 	return fmt.Errorf("there is no kind %q", *kind)
 }
