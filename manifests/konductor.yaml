@@ -4169,7 +4169,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.7.2"
+    sync.konductor.io/plugin-version: "0.8.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimits.sync.konductor.io
@@ -4628,7 +4628,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: ratelimits.sync.konductor.io
     sync.konductor.io/plugin: ratelimit
-    sync.konductor.io/plugin-version: "0.7.2"
+    sync.konductor.io/plugin-version: "0.8.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: ratelimitclaims.sync.konductor.io
@@ -4845,6 +4845,15 @@ spec:
                 x-kubernetes-validations:
                 - message: "a ttl is a duration from 1s to 8760h, such as 90s, 10m or 1h30m; d is no unit, and a day is 24h"
                   rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8760h')"
+              upTo:
+                description: upTo requests a schedule of further units, and is the most units that the client can use, including count. The SDKs set it if the burst is too small for their callers. The claim waits only for count. If the grant has a schedule, status.remainder is its interval in nanoseconds. The client may then use one more unit after each interval that ends within 500ms of the grant, until it has upTo units. It cannot be changed.
+                format: int32
+                maximum: 1000000000
+                minimum: 1
+                type: integer
+                x-kubernetes-validations:
+                - message: "spec.upTo cannot be changed; delete this claim and create a new one"
+                  rule: "self == oldSelf"
               wait:
                 default: true
                 description: "wait says whether the claim waits in the queue. If it is false, the operator denies a claim that it cannot grant at once. Default: true. It cannot be changed."
@@ -4872,6 +4881,8 @@ spec:
               rule: "has(self.requestedAt) == has(oldSelf.requestedAt)"
             - message: "spec.truncate cannot be changed; delete this claim and create a new one"
               rule: "has(self.truncate) == has(oldSelf.truncate)"
+            - message: "spec.upTo cannot be changed; delete this claim and create a new one"
+              rule: "has(self.upTo) == has(oldSelf.upTo)"
             - message: a claim with lifetime Pod must name its Pod in spec.pod
               rule: "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)"
           status:

@@ -33,6 +33,7 @@ struct Rate {
 struct Level {
   Wide used = 0;                  // parts that are not refilled yet; those beyond the burst are the debt
   std::int64_t paused_until = 0;  // 0: not paused
+  std::int64_t scheduled = 0;     // for so long the refill goes to schedules, and not into the bucket
 
   /// Returns the debt in units, rounded up.
   [[nodiscard]] constexpr std::int64_t debt(const Rate& rate) const {
@@ -43,7 +44,8 @@ struct Level {
 /// A token bucket at the time `at`. At the end of a pause it has at most one unit, so no burst follows.
 class Bucket {
  public:
-  Bucket(const Rate& rate, const Level& level, std::int64_t at) : rate_(rate), at_(at), used_(level.used) {
+  Bucket(const Rate& rate, const Level& level, std::int64_t at)
+      : rate_(rate), at_(at), scheduled_(level.scheduled), used_(level.used) {
     if (level.paused_until > 0)  // count as used all but one unit, plus the refill until the pause ends
       used_ = std::max(used_, rate.parts(rate.burst - 1) + (Wide{level.paused_until} - at) * rate.limit);
   }
@@ -55,7 +57,7 @@ class Bucket {
   void take(std::int64_t count) { used_ += rate_.parts(count); }
   /// Returns the first time at which has(count) is true. The limit must not be 0.
   [[nodiscard]] std::int64_t time_when_has(std::int64_t count) const {
-    return bounded_time(at_ + divided_up(std::max<Wide>(deficit(count), 0), rate_.limit));
+    return has(count) ? at_ : bounded_time(Wide{at_} + scheduled_ + divided_up(deficit(count), rate_.limit));
   }
 
  private:
@@ -64,6 +66,7 @@ class Bucket {
 
   Rate rate_;
   std::int64_t at_;
+  std::int64_t scheduled_;
   Wide used_;
 };
 

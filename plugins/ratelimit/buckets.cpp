@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 namespace konductor::ratelimit {
 namespace {
@@ -9,6 +10,14 @@ namespace {
 /// Returns how many parts a bucket may have used. No version of this plugin reads a state with more than max_units.
 Wide max_used(const Rate& rate, std::int64_t max_debt) {
   return rate.parts(std::min(rate.burst + max_debt, max_units));
+}
+
+constexpr std::int64_t nanos_per_micro = 1000;
+
+/// Returns the shortest interval of a new schedule on this bucket, in nanoseconds.
+Wide shortest_interval(const Rate& rate, const Level& level, std::int64_t shares) {
+  const Wide one_unit = divided_up(Wide{rate.per} * nanos_per_micro, rate.limit);
+  return std::max(one_unit * shares, Wide{level.scheduled} * nanos_per_micro + one_unit);
 }
 
 }  // namespace
@@ -43,11 +52,13 @@ Buckets::Buckets(const Spec& spec, const State& stored, std::int64_t now)
     // The refill pays off at most the debt that was allowed when the state was stored. The result is then cut to the
     // current maxDebt.
     const Wide used = std::min(rescaled, max_used(rate, stored.max_debt));
-    const Wide refill = Wide{state_.at - stored.at} * rate.limit;
+    const std::int64_t elapsed = state_.at - stored.at;
+    const std::int64_t for_schedules = std::min(elapsed, level.scheduled);
+    const Wide refill = Wide{elapsed - for_schedules} * rate.limit;
     // Removing maxPause ends all pauses. Store that, or they would return when maxPause is set again.
     if (spec.max_pause == 0 && level.paused_until > state_.at) has_changed_ = true;
     return Level{std::clamp<Wide>(used - refill, 0, max_used(rate, state_.max_debt)),
-                 spec.max_pause == 0 ? 0 : level.paused_until};
+                 spec.max_pause == 0 ? 0 : level.paused_until, level.scheduled - for_schedules};
   };
 
   state_.total = refilled(total_rate_, stored.total);
@@ -66,7 +77,7 @@ Bucket Buckets::of(KeyDigest key) const {
   const auto found = state_.keys.find(key);
   const Level level = found == state_.keys.end() ? Level() : found->second;
   const std::int64_t past_total_pause = pause_end() ? 0 : state_.total.paused_until;
-  return {key_rate_, {level.used, std::max(level.paused_until, past_total_pause)}, state_.at};
+  return {key_rate_, {level.used, std::max(level.paused_until, past_total_pause), level.scheduled}, state_.at};
 }
 
 std::optional<std::int64_t> Buckets::pause_end(std::optional<KeyDigest> key) const {
@@ -102,6 +113,35 @@ void Buckets::take(std::optional<KeyDigest> key, std::int64_t count) {
     state_.keys[*key].used = used;
   }
   has_changed_ = true;
+}
+
+/// A schedule lets a client use the refill as it comes, although a small burst could not store the refill of one round
+/// trip. The client may use one more unit after each interval, for at most longest_schedule.
+///
+/// Invariants, for both the total and the key:
+/// 1. A schedule takes only the refill. The bucket keeps its units, so a schedule cancels no reservation.
+/// 2. No unit is due before the rate has refilled that unit and all units of earlier schedules. So the units that are
+///    granted and due within a span of time stay within the burst and the refill of that span.
+/// 3. The interval is long enough for each claim with a share to get the same pace. So one round through the queue
+///    takes about longest_schedule, and a long queue gets no schedules.
+///
+/// Example: the limit is 50 per second, and a second claim waits. The interval is 40 ms, so the schedule has 12 units.
+/// The bucket then gets no refill for 240 ms, and the second claim is granted 20 ms after that.
+std::int64_t Buckets::schedule(std::optional<KeyDigest> key, std::int64_t wanted, Shares shares) {
+  Wide interval = shortest_interval(total_rate_, state_.total, shares.of_total);
+  if (key) {
+    const auto is_running = [](const auto& one) { return one.second.scheduled > 0; };
+    if (std::cmp_greater_equal(std::ranges::count_if(state_.keys, is_running), max_key_schedules)) return 0;
+    interval = std::max(interval, shortest_interval(key_rate_, state_.keys[*key], shares.of_key));
+  }
+  const auto units = std::min(wanted, static_cast<std::int64_t>(Wide{longest_schedule} * nanos_per_micro / interval));
+  if (units == 0) return 0;
+  const auto time_to_refill = [units](const Rate& rate) {
+    return static_cast<std::int64_t>(divided_up(rate.parts(units), rate.limit));
+  };
+  state_.total.scheduled += time_to_refill(total_rate_);
+  if (key) state_.keys[*key].scheduled += time_to_refill(key_rate_);
+  return static_cast<std::int64_t>(interval);
 }
 
 /// Adds units that the work has already spent to one bucket. Unlike take(), this function may use more than the burst.

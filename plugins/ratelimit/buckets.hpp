@@ -35,6 +35,16 @@ class Buckets {
 
   /// Takes the units of a grant from both the total and the key. The caller has checked that both have them.
   void take(std::optional<KeyDigest> key, std::int64_t count);
+
+  /// How many claims share the refill of the total and that of the key, including the claim that is granted.
+  struct Shares {
+    std::int64_t of_total = 1;
+    std::int64_t of_key = 1;
+  };
+  /// Adds a schedule of at most `wanted` units to the grant that take() has just booked. Returns the interval between
+  /// its units in nanoseconds, or 0 if there is no schedule.
+  [[nodiscard]] std::int64_t schedule(std::optional<KeyDigest> key, std::int64_t wanted, Shares shares);
+
   /// Books units that are already spent, also as debt, on one bucket: the key's, or without a key the total.
   /// Returns how many units were not booked, because they exceed maxDebt.
   [[nodiscard]] std::int64_t charge(std::optional<KeyDigest> key, std::int64_t count);

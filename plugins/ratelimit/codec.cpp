@@ -5,7 +5,8 @@
 #include <konductor/json.hpp>
 #include <konductor/text.hpp>
 
-// The JSON has the total as whole units and a remainder, and the buckets of all keys as one string.
+// The JSON has the total as whole units and a remainder, and the buckets of all keys as one string. The schedules of
+// keys have a second string, which the plugin of Konductor 0.7.0 ignores after a rollback.
 namespace konductor::ratelimit {
 namespace {
 
@@ -43,6 +44,30 @@ bool parse_keys(std::string_view text, State& state) {
     if (!is_new_key) return false;
   }
   return true;
+}
+
+/// Reads space-separated entries in hexadecimal: the digest of a key that the state has, and Level::scheduled.
+bool parse_key_schedules(std::string_view text, State& state) {
+  while (!text.empty()) {
+    const std::string_view entry = plugin::take_until(' ', text);
+    if (entry.size() <= digest_digits) return false;
+    const auto digest = plugin::parse_hex<KeyDigest>(entry.substr(0, digest_digits));
+    const auto scheduled = plugin::parse_hex<std::int64_t>(entry.substr(digest_digits));
+    if (!digest || !state.keys.contains(*digest) || !scheduled || !is_within(*scheduled, 0, second)) return false;
+    state.keys[*digest].scheduled = *scheduled;
+  }
+  return true;
+}
+
+std::string key_schedules_text(const State& state) {
+  std::string text;
+  for (const auto& [digest, level] : state.keys) {
+    if (level.scheduled == 0) continue;
+    if (!text.empty()) text += ' ';
+    plugin::append_hex(text, digest, digest_digits);
+    plugin::append_hex(text, level.scheduled);
+  }
+  return text;
 }
 
 std::string keys_text(const State& state) {
@@ -107,20 +132,28 @@ std::optional<State> parse_state(std::string_view json) {
   state.total = {Wide{used} * state.per + part, integer_or(*object, "pausedUntil", /*absent=*/0)};
   state.max_debt = integer_or(*object, "maxDebt", /*absent=*/0);
   if (state.total.paused_until < 0 || !is_within(state.max_debt, 0, max_units)) return std::nullopt;
+  state.total.scheduled = integer_or(*object, "scheduled", /*absent=*/0);
+  if (!is_within(state.total.scheduled, 0, second)) return std::nullopt;
   if (object->raw("keys").empty()) return state;
   const auto keys = object->string("keys");
   if (!keys || !parse_keys(*keys, state)) return std::nullopt;
+  if (object->raw("keySchedules").empty()) return state;
+  const auto schedules = object->string("keySchedules");
+  if (!schedules || !parse_key_schedules(*schedules, state)) return std::nullopt;
   return state;
 }
 
 std::string to_json(const State& state) {
   plugin::JsonWriter json;
   json.integer("at", state.at);
+  if (const std::string text = key_schedules_text(state); !text.empty()) json.string("keySchedules", text);
   if (!state.keys.empty()) json.string("keys", keys_text(state));
   if (state.max_debt > 0) json.integer("maxDebt", state.max_debt);
   json.integer("part", static_cast<std::int64_t>(state.total.used % state.per));
   if (state.total.paused_until > 0) json.integer("pausedUntil", state.total.paused_until);
-  return json.integer("per", state.per).integer("used", static_cast<std::int64_t>(state.total.used / state.per)).text();
+  json.integer("per", state.per);
+  if (state.total.scheduled > 0) json.integer("scheduled", state.total.scheduled);
+  return json.integer("used", static_cast<std::int64_t>(state.total.used / state.per)).text();
 }
 
 }  // namespace konductor::ratelimit

@@ -19,7 +19,10 @@ inline constexpr std::int64_t max_units = 1'000'000'000;         // of a limit, 
 inline constexpr std::int64_t max_period = second * 3600 * 744;  // 31 days
 inline constexpr std::int64_t min_pause_duration = 1000;
 inline constexpr std::int64_t max_pause_duration = max_period;
-inline constexpr std::size_t max_keys = 1400;  // each takes at most 46 of the state's 65,536 bytes
+inline constexpr std::size_t max_keys = 1400;         // each takes at most 46 of the state's 65,536 bytes
+inline constexpr std::size_t max_key_schedules = 48;  // keys with a running schedule, which takes 18 more bytes
+/// Clients compute the units of a schedule from this constant, so it can never change.
+inline constexpr std::int64_t longest_schedule = second / 2;
 
 struct Spec {
   Rate total;
@@ -47,6 +50,7 @@ inline constexpr std::size_t key_field = 0;
 inline constexpr std::size_t pause_field = 1;
 inline constexpr std::size_t charge_field = 2;
 inline constexpr std::size_t truncate_field = 3;
+inline constexpr std::size_t up_to_field = 4;
 
 /// Returns false for a claim that pauses or charges the RateLimit. Such a claim does not queue.
 inline bool takes_units(const plugin::Claim& claim) {

@@ -15,7 +15,7 @@
 
 // A claim does one of three things:
 // - It takes spec.count units (takes_units()). Only such claims queue. A grant consumes the units, so there are no
-//   holders.
+//   holders. With spec.upTo, the grant can have a schedule of further units (see Buckets::schedule()).
 // - It pauses the RateLimit or one key for the duration spec.pause, as after an HTTP 429.
 // - It charges spec.charge units that the work has already spent. Use beyond the burst is a debt.
 //
@@ -87,6 +87,30 @@ std::string too_many_keys() {
   return std::to_string(max_keys) + " keys have used a part of their burst, and more cannot be remembered";
 }
 
+/// The waiting claims among which schedules divide the refill.
+struct Competition {
+  std::int64_t for_total = 0;  // a key counts once, and only if its own bucket lets a claim pass
+  std::unordered_map<KeyDigest, std::int64_t> for_key;
+};
+
+/// Returns nothing if no claim requests a schedule.
+std::optional<Competition> competition_in(const Input& input, const Spec& spec, const Buckets& buckets) {
+  const auto requests_schedule = [](const Claim& claim) { return claim.waits() && claim.integer(up_to_field); };
+  if (std::ranges::none_of(input, requests_schedule)) return std::nullopt;
+  Competition competition{input.left_out_waiting(), {}};
+  for (const Claim claim : input) {
+    if (!claim.waits() || !takes_units(claim) || count_of(claim) > spec.total.burst) continue;
+    const auto key = key_of(claim, spec);
+    if (!key) {
+      ++competition.for_total;
+    } else if (spec.per_key && count_of(claim) <= spec.per_key->burst) {
+      const bool is_first_of_key = ++competition.for_key[*key] == 1;
+      if (is_first_of_key && buckets.of(*key).has(count_of(claim))) ++competition.for_total;
+    }
+  }
+  return competition;
+}
+
 /// One pass over the queue, in which serve() grants, denies or delays each claim. The public fields say what has
 /// happened. A claim for units must pass two buckets: first that of its key, and then the total.
 ///
@@ -105,7 +129,11 @@ std::string too_many_keys() {
 class Pass {
  public:
   Pass(const Input& input, const Spec& spec, Buckets& buckets, const Sink& sink)
-      : input_(input), spec_(spec), buckets_(buckets), sink_(sink) {}
+      : input_(input),
+        spec_(spec),
+        buckets_(buckets),
+        sink_(sink),
+        competition_(competition_in(input, spec, buckets)) {}
 
   std::size_t grants = 0;
   std::size_t denials = 0;
@@ -145,7 +173,9 @@ class Pass {
     const std::int64_t count = count_of(claim);
     const Bucket total = buckets_.total();
     if (!is_blocked && total.has(count)) {
-      if (try_grant(claim)) buckets_.take(key, count);
+      if (!try_grant(claim)) return;
+      buckets_.take(key, count);
+      add_schedule(claim, key);
     } else if (!is_blocked && claim.no_wait()) {
       reject_no_wait(claim, throttled_reason, /*key=*/std::nullopt, total.time_when_has(count));
     } else {
@@ -164,6 +194,14 @@ class Pass {
     sink_.grant_consume(claim.index());
     ++grants;
     return true;
+  }
+
+  /// The remainder is the only number that the host records with a consumed grant, so it carries the interval.
+  void add_schedule(const Claim& claim, std::optional<KeyDigest> key) {
+    const std::int64_t up_to = claim.integer(up_to_field).value_or(0);
+    if (!competition_ || up_to <= count_of(claim) || !sink_.takes_amounts()) return;
+    const Buckets::Shares shares{competition_->for_total, key ? competition_->for_key[*key] : 1};
+    sink_.remainder(buckets_.schedule(key, up_to - count_of(claim), shares));
   }
 
   /// The units are already spent. So the total and the key are charged independently, each up to its maxDebt.
@@ -233,6 +271,7 @@ class Pass {
   const Spec& spec_;
   Buckets& buckets_;
   const Sink& sink_;
+  std::optional<Competition> competition_;
   std::unordered_map<KeyDigest, std::int64_t> queued_units_;  // the units of each key's earlier claims that still wait
 };
 

@@ -137,12 +137,15 @@ constexpr std::string_view claim_schema = R"json({
         "message": "pause is a duration from 1ms to 744h, such as 30s"}],
       "description": "pause makes the RateLimit grant nothing for this duration, counted from the grant of this claim. If the claim has a key, only that key is paused. The duration can be at most the RateLimit's maxPause. A claim with pause takes no units. It cannot be changed."},
     "truncate": {"type": "boolean",
-      "description": "truncate says what happens if pause is longer than the RateLimit's maxPause. If truncate is true, the RateLimit pauses for maxPause. By default, the claim is denied with the reason PauseTooLong. It cannot be changed."}}})json";
+      "description": "truncate says what happens if pause is longer than the RateLimit's maxPause. If truncate is true, the RateLimit pauses for maxPause. By default, the claim is denied with the reason PauseTooLong. It cannot be changed."},
+    "upTo": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000000,
+      "description": "upTo requests a schedule of further units, and is the most units that the client can use, including count. The SDKs set it if the burst is too small for their callers. The claim waits only for count. If the grant has a schedule, status.remainder is its interval in nanoseconds. The client may then use one more unit after each interval that ends within 500ms of the grant, until it has upTo units. It cannot be changed."}}})json";
 
 /// The order of these fields must match the indices in codec.hpp.
 constexpr konductor_field claim_fields[] = {
     field("spec.key", KONDUCTOR_STRING), field("spec.pause", KONDUCTOR_DURATION),
-    field("spec.charge", KONDUCTOR_INTEGER), field("spec.truncate", KONDUCTOR_BOOLEAN)};
+    field("spec.charge", KONDUCTOR_INTEGER), field("spec.truncate", KONDUCTOR_BOOLEAN),
+    field("spec.upTo", KONDUCTOR_INTEGER)};
 
 constexpr std::string_view status_schema = R"({
   "properties": {
@@ -180,4 +183,4 @@ constexpr konductor_kind ratelimit =
 }  // namespace
 }  // namespace konductor::ratelimit
 
-KONDUCTOR_PLUGIN("ratelimit", "0.7.2", 4, &konductor::ratelimit::ratelimit);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("ratelimit", "0.8.0", 4, &konductor::ratelimit::ratelimit);  // 4: the oldest ABI minor it runs on

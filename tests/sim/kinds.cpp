@@ -252,6 +252,17 @@ KindUnderTest rate_limit_kind() {
   return kind;
 }
 
+KindUnderTest scheduling_rate_limit_kind() {
+  KindUnderTest kind = rate_limit_kind();
+  kind.primitive_spec = [slow_spec = kind.primitive_spec](std::int64_t limit) { return slow_spec(10 * limit); };
+  kind.claim_spec = [](std::int64_t units, std::uint64_t choice) {
+    Json spec = {{"count", units}};
+    if (choice % 2 == 1) spec["upTo"] = 1 + choice % 9;
+    return spec;
+  };
+  return kind;
+}
+
 KindUnderTest bookshelf_kind() {
   KindUnderTest kind;
   kind.declaration = declared(konductor_sim_bookshelf);
@@ -337,6 +348,7 @@ std::optional<KindUnderTest> kind_named(std::string_view name) {
   if (name == "once") return once_kind();
   if (name == "pool") return pool_kind();
   if (name == "ratelimit") return rate_limit_kind();
+  if (name == "schedules") return scheduling_rate_limit_kind();
   if (name == "bookshelf") return bookshelf_kind();
   if (name == "lease") return lease_kind();
   if (name == "bucket") return token_bucket_kind();

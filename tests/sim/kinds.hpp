@@ -26,6 +26,8 @@ KindUnderTest rwlock_kind();
 KindUnderTest once_kind();
 KindUnderTest pool_kind();
 KindUnderTest rate_limit_kind();
+/// The same, with a rate that is fast enough for schedules, which half of the claims request.
+KindUnderTest scheduling_rate_limit_kind();
 /// A test plugin for one writer or a limited number of readers.
 KindUnderTest bookshelf_kind();
 /// One holder at a time, which is asked back for a claim of a higher priority.

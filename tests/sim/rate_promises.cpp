@@ -30,17 +30,26 @@ class RatePromises final : public Promises {
       if (!at || *at > commit.when + clock_error)
         return oracle_.violated(commit, "a grant has a wrong time: " + entry.dump());
       if (limit == 0) oracle_.violated(commit, "grants while it is paused");
-      const Use grant{*at, counts_[entry.at("uid").get<std::string>()]};
+      const auto [count, up_to] = requests_[entry.at("uid").get<std::string>()];
+      Use grant{*at, count};
+      grant.interval = std::chrono::nanoseconds{entry.value("remainder", std::int64_t{0})};
+      if (grant.interval.count() > 0) {
+        grant.scheduled = std::min<std::int64_t>(up_to - count, longest_schedule / grant.interval);
+        if (grant.scheduled <= 0) oracle_.violated(commit, "a grant has a schedule that its claim cannot use");
+      }
       grants_[entry.at("token").get<std::int64_t>()] = {grant, &bucket};
       bucket.grants.push_back(grant);
-      if (exceeds(bucket, bucket.grants, Duration{0}))
+      if (exceeds(bucket, bucket.grants, *at, Duration{0}) ||
+          exceeds(bucket, bucket.grants, *at + longest_schedule, Duration{0}))
         oracle_.violated(commit, "grants more than burst and rate allow");
     }
   }
 
   void on_claim(const Commit& commit) override {
     if (!commit.before)
-      counts_[kube::text_at(*commit.after, "metadata.uid")] = kube::integer_at(*commit.after, "spec.count").value_or(1);
+      requests_[kube::text_at(*commit.after, "metadata.uid")] = {
+          kube::integer_at(*commit.after, "spec.count").value_or(1),
+          kube::integer_at(*commit.after, "spec.upTo").value_or(0)};
     if (commit.after || !commit.actor.starts_with("operator") || !is_held_phase(phase_of(*commit.before))) return;
     const Duration age = commit.elapsed - oracle_.told_at(kube::text_at(*commit.before, "metadata.uid"));
     if (age < use_within && !oracle_.pod_is_dead(*commit.before))
@@ -56,19 +65,31 @@ class RatePromises final : public Promises {
     const Duration age = world_.wall() - grant.use.at;
     if (age > use_within + clock_error)
       oracle_.report(who + " starts with a void grant, after " + std::to_string(age.count()) + " us");
-    grant.bucket->starts.push_back({world_.wall(), grant.use.count});
-    if (exceeds(*grant.bucket, grant.bucket->starts, use_within + 2 * clock_error))
+    grant.bucket->starts.push_back({world_.wall(), grant.use.count, grant.use.scheduled, grant.use.interval});
+    if (exceeds(*grant.bucket, grant.bucket->starts, world_.wall(), use_within + 2 * clock_error))
       oracle_.report(who + " starts, which is more than burst and rate allow");
   }
 
  private:
   static constexpr Duration use_within = std::chrono::seconds{5};
+  static constexpr Duration longest_schedule = std::chrono::milliseconds{500};
   // Each process takes the server's time from Date headers, which have whole seconds.
   static constexpr Duration clock_error = std::chrono::seconds{2};
 
   struct Use {
     WallTime at;
     std::int64_t count = 0;
+    std::int64_t scheduled = 0;  // further units, one after each interval
+    std::chrono::nanoseconds interval{0};
+
+    [[nodiscard]] std::int64_t due_at(WallTime time) const {
+      if (scheduled <= 0) return count;
+      return count + std::clamp<std::int64_t>((time - at) / interval, 0, scheduled);
+    }
+  };
+  struct Request {
+    std::int64_t count = 0;
+    std::int64_t up_to = 0;
   };
   struct Bucket {
     std::int64_t limit = 0;  // the highest that it ever had
@@ -83,22 +104,22 @@ class RatePromises final : public Promises {
     bool is_used = false;
   };
 
-  /// Returns whether a span that ends with the last use has more than the burst, and the rate's share of the span and
+  /// Returns whether a span that ends at `end` has more due units than the burst, and the rate's share of the span and
   /// of `extra`.
-  static bool exceeds(const Bucket& bucket, const std::vector<Use>& uses, Duration extra) {
+  static bool exceeds(const Bucket& bucket, const std::vector<Use>& uses, WallTime end, Duration extra) {
     std::int64_t sum = 0;
     for (auto first = uses.rbegin(); first != uses.rend(); ++first) {
-      sum += first->count;
-      if ((sum - bucket.burst) * bucket.per > bucket.limit * (uses.back().at - first->at + extra)) return true;
+      sum += first->due_at(end);
+      if ((sum - bucket.burst) * bucket.per > bucket.limit * (end - first->at + extra)) return true;
     }
     return false;
   }
 
   const World& world_;
   Oracle& oracle_;
-  std::map<std::string, Bucket> buckets_;       // by UID: a RateLimit that is created again starts with its burst
-  std::map<std::string, std::int64_t> counts_;  // by UID of the claim
-  std::map<std::int64_t, Grant> grants_;        // by token
+  std::map<std::string, Bucket> buckets_;    // by UID: a RateLimit that is created again starts with its burst
+  std::map<std::string, Request> requests_;  // by UID of the claim
+  std::map<std::int64_t, Grant> grants_;     // by token
 };
 
 }  // namespace

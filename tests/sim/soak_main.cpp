@@ -16,8 +16,8 @@ constexpr const char* usage =
     "sim_soak --duration 10m [--jobs N] [--first-seed N] [--seeds N] [--kind KIND] [--long-ttl 1]\n"
     "sim_soak --kind KIND --seed N --scenario TEXT   runs one world again\n"
     "sim_soak --seed N                               the world that the seed draws\n"
-    "KIND: semaphore aging keys keep-newest replace lease once pool ratelimit rwlock bookshelf bucket needs windows "
-    "pending\n";
+    "KIND: semaphore aging keys keep-newest replace lease once pool ratelimit schedules rwlock bookshelf bucket needs "
+    "windows pending\n";
 
 int refuse(const std::string& why) {
   std::fprintf(stderr, "sim_soak: %s\n%s", why.c_str(), usage);

@@ -73,6 +73,7 @@ TEST_F(RateLimitKeys, the_most_keys_fit_a_state_and_a_new_one_gets_the_room_of_a
   ratelimit::State state{world_.now, ratelimit::max_period, {}, {}};
   for (std::size_t key = 0; key < ratelimit::max_keys; ++key)
     state.keys[key] = {ratelimit::Wide{most} * state.per, world_.now};
+  for (std::size_t key = 0; key < ratelimit::max_key_schedules; ++key) state.keys[key].scheduled = second;
   EXPECT_LT(ratelimit::to_json(state).size(), 64U * 1024);
 
   world_.spec = R"({"limit":1000,"burst":1000,"perKey":{"limit":1,"burst":9}})";
