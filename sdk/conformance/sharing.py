@@ -51,6 +51,22 @@ def serves_more_callers_than_the_burst(stage: Stage) -> None:
 
 
 @scenario
+def gets_schedules_for_many_callers_at_the_default_burst(stage: Stage) -> None:
+    stage.create(0, limit=50, burst=1)
+    holder, claims = run(stage, "--callers=50", "--times=3")
+    assert len(holder.lines()) == 150
+    assert len(claims) <= 30
+
+
+@scenario
+def gets_schedules_for_one_caller_of_a_key(stage: Stage) -> None:
+    stage.create(0, limit=1000, burst=1, perKey={"limit": 100})
+    holder, claims = run(stage, "--key=a", "--times=200", distance=0.01)
+    assert len(holder.lines()) == 200
+    assert len(claims) <= 100
+
+
+@scenario
 def shares_charges_and_their_remainders(stage: Stage) -> None:
     calls, units, counted = 200, 7, 300
     stage.create(0, limit=1, per="744h", burst=100, maxDebt=counted - 100)

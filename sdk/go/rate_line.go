@@ -28,6 +28,7 @@ type rateLine struct {
 	tickets []*ticket   // the callers that have no answer yet
 	draw    *draw       // nil if no goroutine draws
 	idle    *time.Timer // makes the client forget the line, because a program may use ever new keys
+	due     *time.Timer // serves the first ticket from a schedule; nil until it is needed
 
 	checked    int  // larger tickets need checkSizes; 0 until the operator has answered a draw
 	isChecking bool // checkSizes runs, or will
@@ -48,7 +49,8 @@ type ticketAnswer struct {
 
 // A draw is the request for one batch.
 type draw struct {
-	size     int
+	batchRequest
+	asked    clock.Instant
 	first    *ticket // of the line, when the request began
 	isTry    bool    // it does not wait for the rate
 	ctx      context.Context
@@ -89,7 +91,12 @@ func (l *rateLine) takeNow(n int) (ok bool) {
 func (l *rateLine) delaysTries() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.ContainsFunc(l.tickets, func(t *ticket) bool { return t.wait }) && !l.draw.isInLine()
+	d := l.draw
+	if d == nil || d.isInLine() {
+		return false
+	}
+	mayOutlastCallers := d.upTo > 0 && !d.isTry
+	return mayOutlastCallers || slices.ContainsFunc(l.tickets, func(t *ticket) bool { return t.wait })
 }
 
 // take waits in line for n units.
@@ -155,11 +162,10 @@ func (l *rateLine) checkSizes() {
 			l.checked = max(l.checked, largest.n)
 		}
 		if err == nil {
-			l.stock.add(largest.n, granted, 0)
+			l.stock.add(batchRequest{size: largest.n}, granted, 0)
 		}
-		if l.serveLocked(); l.draw != nil {
-			l.withdrawIfUselessLocked()
-		}
+		l.serveLocked()
+		l.withdrawIfUselessLocked()
 		l.mu.Unlock()
 	}
 }
@@ -191,6 +197,7 @@ func (l *rateLine) leave(t *ticket) (why error) {
 	}
 	l.mu.Unlock()
 	if d != nil && isLast {
+		d.withdraw()
 		<-d.ended
 	}
 	return why
@@ -207,6 +214,10 @@ func (l *rateLine) drawForAll(d *draw) {
 	for d != nil {
 		current := d
 		r := l.rate.withUnits(d.size).request(!d.isTry)
+		if d.upTo > 0 {
+			r.fields["upTo"] = int64(d.upTo)
+			time.AfterFunc(batchLifetime, l.onTimer)
+		}
 		r.onWaiting = func(why error, reason string) { l.onWaiting(current, why, reason) }
 		granted, err := r.take(d.ctx)
 
@@ -217,6 +228,13 @@ func (l *rateLine) drawForAll(d *draw) {
 		current.withdraw()
 		close(current.ended)
 	}
+}
+
+func (l *rateLine) onTimer() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.serveLocked()
+	l.withdrawIfUselessLocked()
 }
 
 func (l *rateLine) onWaiting(d *draw, why error, reason string) {
@@ -240,16 +258,18 @@ func (l *rateLine) onWaiting(d *draw, why error, reason string) {
 }
 
 // concludeLocked applies the result of a draw.
-func (l *rateLine) concludeLocked(d *draw, granted clock.Instant, err error) {
+func (l *rateLine) concludeLocked(d *draw, granted receipt, err error) {
 	if err == nil {
 		l.checkSoonLocked(d.size, l.tickets...)
 	}
 	hasSpare := d.size > d.first.n
 	switch {
 	case err == nil && d.inLineSince == 0:
-		l.stock.add(d.size, granted, 0)
+		l.stock.add(d.batchRequest, granted, 0)
 	case err == nil:
-		l.stock.add(d.size, granted, granted.Sub(d.inLineSince))
+		l.stock.add(d.batchRequest, granted, granted.seen.Sub(d.inLineSince))
+	case d.ctx.Err() == nil && d.upTo > 0 && (errors.Is(err, ErrBusy) || errors.Is(err, ErrRefused)):
+		l.stock.noteDeniedSchedule(errors.Is(err, ErrBusy), d.asked, clock.Now())
 	case d.ctx.Err() == nil && hasSpare && exceedsLimit(err):
 		l.stock.noteTooLarge(d.size, clock.Now())
 	case d.ctx.Err() != nil, hasSpare && errors.Is(err, ErrBusy), d.isTry && d.first.wait:
@@ -272,20 +292,35 @@ func (l *rateLine) nextDrawLocked() *draw {
 	for i, t := range l.tickets {
 		waiting[i] = t.n
 	}
-	size, mayWait := l.stock.nextRequest(waiting, clock.Now())
-	l.draw = &draw{size: size, first: first, isTry: !mayWait || !first.wait, why: errDrawUnderWay, ended: make(chan struct{})}
+	now := clock.Now()
+	r := l.stock.nextRequest(waiting, now)
+	if !first.wait {
+		r.mayWait, r.upTo = false, 0
+	}
+	l.draw = &draw{batchRequest: r, asked: now, first: first, isTry: !r.mayWait, why: errDrawUnderWay, ended: make(chan struct{})}
 	l.draw.ctx, l.draw.withdraw = context.WithCancel(context.WithoutCancel(first.ctx))
 	return l.draw
 }
 
 func (l *rateLine) serveLocked() {
 	for len(l.tickets) > 0 {
-		expires, ok := l.stock.take(l.tickets[0].n, clock.Now())
+		now := clock.Now()
+		expires, ok := l.stock.take(l.tickets[0].n, now)
 		if !ok {
+			l.serveWhenDueLocked(now)
 			return
 		}
 		l.tickets[0].answer <- ticketAnswer{expires: expires}
 		l.tickets[0], l.tickets = nil, l.tickets[1:]
+	}
+}
+
+func (l *rateLine) serveWhenDueLocked(now clock.Instant) {
+	switch wait, ok := l.stock.untilDue(l.tickets[0].n, now); {
+	case ok && l.due == nil:
+		l.due = time.AfterFunc(wait, l.onTimer)
+	case ok:
+		l.due.Reset(wait)
 	}
 }
 
@@ -312,8 +347,16 @@ func (l *rateLine) failLocked(err error, applies func(*ticket) bool) {
 	})
 }
 
+// withdrawIfUselessLocked lets a draw with a schedule outlast the callers that were served, because it is meant for their
+// next calls.
 func (l *rateLine) withdrawIfUselessLocked() {
-	if d := l.draw; len(l.tickets) == 0 || d.isOverdue && d.size != l.tickets[0].n {
+	switch d := l.draw; {
+	case d == nil:
+	case len(l.tickets) == 0:
+		if d.upTo == 0 || clock.Now() >= d.asked.Add(batchLifetime) {
+			d.withdraw()
+		}
+	case d.isOverdue && (d.size != l.tickets[0].n || d.upTo > 0):
 		d.withdraw()
 	}
 }

@@ -29,11 +29,11 @@ func TestStockHandsOutOnlyUnitsOfTheLastSecond(t *testing.T) {
 				units = units[n:]
 				continue
 			}
-			size, _ := s.nextRequest([]int{n}, now)
+			size := s.nextRequest([]int{n}, now).size
 			if size < n {
 				t.Fatalf("seed %d: a batch of %d for a call that needs %d", seed, size, n)
 			}
-			s.add(size, now, 0)
+			s.add(batchRequest{size: size}, receipt{seen: now}, 0)
 			for range size {
 				units = append(units, now.Add(time.Second))
 			}
@@ -63,8 +63,8 @@ func TestBatchSizeFollowsTheDemand(t *testing.T) {
 		"largest count":        {stock{run: 1000, calls: 2, units: 1 << 31}, 1 << 29, largestBurst, ms},
 	} {
 		c.stock.grants = c.stock.run
-		if got, mayWait := c.stock.nextRequest([]int{c.need}, clock.Instant(c.after)); got != c.want || !mayWait {
-			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		if got := c.stock.nextRequest([]int{c.need}, clock.Instant(c.after)); got != (batchRequest{c.want, true, 0}) {
+			t.Errorf("%s: got %+v, want %d", name, got, c.want)
 		}
 	}
 }
@@ -95,8 +95,8 @@ func TestRequestForSeveralCallers(t *testing.T) {
 		"and not at a slow rate":           {stock{run: 1000, calls: 1, units: 1, throttled: time.Second, hasFailed: true}, ones(1000), 1, true},
 		"a new run tries again":            {renewed, ones(2), 2, false},
 	} {
-		if size, mayWait := c.stock.nextRequest(c.waiting, 0); size != c.size || mayWait != c.mayWait {
-			t.Errorf("%s: got %d, %v, want %d, %v", name, size, mayWait, c.size, c.mayWait)
+		if got := c.stock.nextRequest(c.waiting, 0); got != (batchRequest{c.size, c.mayWait, 0}) {
+			t.Errorf("%s: got %+v, want %d, %v", name, got, c.size, c.mayWait)
 		}
 	}
 }
@@ -110,9 +110,9 @@ func TestRunOfCallsWastesAtMostAQuarter(t *testing.T) {
 		drawn := 0
 		for range calls {
 			for _, ok := s.take(1, now); !ok; _, ok = s.take(1, now) {
-				size, _ := s.nextRequest([]int{1}, now)
-				s.add(size, now, 0)
-				drawn += size
+				r := s.nextRequest([]int{1}, now)
+				s.add(r, receipt{seen: now}, 0)
+				drawn += r.size
 			}
 		}
 		if drawn > calls+(calls-1)/4 {

@@ -10,14 +10,19 @@ import (
 
 var errVoid = errors.New("the grant has expired, because this process saw it too late")
 
-// take waits for a grant of a kind with UseWithin, and returns a time at which that grant was not void.
-// The operator deletes the claim.
-func (r *request) take(ctx context.Context) (granted clock.Instant, err error) {
+// A receipt is what remains of a grant that is used up.
+type receipt struct {
+	seen     clock.Instant // the grant was not void at this time
+	interval time.Duration // of its schedule; 0: it has none
+}
+
+// take waits for a grant of a kind with UseWithin. The operator deletes the claim.
+func (r *request) take(ctx context.Context) (granted receipt, err error) {
 	err = r.ask(ctx, func(_ context.Context, g grant) error {
 		g.stopWatching()
-		granted = clock.Now()
+		granted = receipt{clock.Now(), time.Duration(g.state.Status.Remainder)}
 		switch {
-		case ageOfGrant(g.state, granted.Sub(g.claim.sent)) <= r.kind.UseWithin:
+		case ageOfGrant(g.state, granted.seen.Sub(g.claim.sent)) <= r.kind.UseWithin:
 			return nil
 		case r.wait:
 			return errVoid

@@ -30,7 +30,7 @@ def test_takes_the_oldest_units_that_have_not_expired(count, now, rest, expires)
 
 
 def test_a_batch_expires_a_second_after_its_grant() -> None:
-    assert batches.after_grant(TWO, Grant(7, asked=2, seen=10.5, throttled=3)).batches == ((5, 11, 11), (7, 11.5, 11.5))
+    assert batches.after_grant(TWO, Grant(7, asked=2, seen=10.5, throttled=3)).batches == (Batch(5, 11, 11), Batch(7, 11.5, 11.5))
 
 
 @pytest.mark.parametrize(("called", "now", "is_served"), [(9, 14.9, True), (11.4, 14.9, True), (9, 15, False), (11.5, 11.5, False)])
@@ -101,7 +101,7 @@ def test_a_pause_ends_the_run(now, run):
 
 @dataclass
 class World:
-    """A RateLimit that serves claims in order. Processes are generators, which yield the time at which they go on."""
+    """A RateLimit without schedules, which serves claims in order. Processes are generators, which yield the time at which they go on."""
 
     rate: float
     burst: int
@@ -151,6 +151,8 @@ class World:
     def draw(self, stock, request, need, now, late):
         size = request.size
         self.claims += 1
+        if request.up_to:
+            return batches.after_denied_schedule(stock, now - self.latency, now, is_busy=False), now
         if size > self.burst:
             return batches.after_refusal(stock, size, now), now
         turn = max(now, self.line_free_at, self.full_at - (self.burst - size) / self.rate)

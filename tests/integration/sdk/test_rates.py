@@ -98,7 +98,7 @@ def test_batches_grow_up_to_a_burst_that_cannot_be_read_and_is_lowered(world: Wo
         counts = lambda *phases: {one["spec"].get("count", 1) for _, _, one in list(history.events) if not phases or phase(one) in phases}
         assert 4 <= max(counts("Granted")) <= 12 < max(counts())
         rate.edit(burst=2)
-        python.takes(12)
+        python.takes(70)  # more than two batches with their schedules
         assert python("take(3)").startswith("Refused: ")
 
 
@@ -159,6 +159,13 @@ def test_a_frozen_process_does_not_use_the_grant_that_came_meanwhile(world: Worl
         until_waiting(rate, 1)
         assert not python.has_answered()
         python.kill()
+
+
+def test_a_call_above_the_burst_gets_no_units_of_a_schedule(world: World, ns: str) -> None:
+    Primitive(world, ns, RATE_LIMIT).create(limit=1000, burst=1)
+    with taker(world, ns) as python:
+        python.takes(200)
+        assert python("take(2)").startswith("Refused: ")
 
 
 def test_waiting_keys_share_two_threads(world: World, ns: str) -> None:

@@ -41,6 +41,7 @@ class _Draw:
     size: int
     first: Ticket  # of the line, when the request began
     is_try: bool  # it does not wait for the rate
+    up_to: int  # see `batches.Request`
     asked: float = field(default_factory=now)
     call: _call.Call | None = None
     waits_since: float | None = None
@@ -66,6 +67,7 @@ class Line:
         self._draw: _Draw | None = None
         self._checked = 0  # larger tickets need `_check_sizes`; 0 until the operator has answered a draw
         self._is_checking = False  # it runs, or will
+        self._next_due = math.inf  # when `_on_due` runs
 
     def take_now(self, count: int) -> bool:
         """Takes units of the stock, if it has enough and nobody waits."""
@@ -78,7 +80,8 @@ class Line:
         Such a caller uses a second Line, and so asks the operator as another process would.
         """
         with self._lock:
-            return not self.reason() and any(one.blocking for one in self._tickets)
+            may_outlast_callers = self._draw is not None and self._draw.up_to > 0 and not self._draw.is_try
+            return not self.reason() and (may_outlast_callers or any(one.blocking for one in self._tickets))
 
     def join(self, ticket: Ticket) -> None:
         """Call `draw_soon` before you wait. Call `leave` afterwards, also if this raises."""
@@ -113,7 +116,7 @@ class Line:
                 return
             self._tickets.remove(ticket)
             self._serve()
-        self._withdraw_if_useless()
+        self._withdraw_if_useless(expects_callers=False)
 
     def drop_stock(self) -> None:
         with self._lock:
@@ -142,8 +145,14 @@ class Line:
         return void
 
     def _serve(self) -> None:
+        looked = now()  # before the last `take`, so that no unit becomes due unnoticed between both
         while self._tickets and (void := self._take(self._tickets[0].count, self._tickets[0].called)) is not None:
             self._answer(self._tickets[0], void)
+        if self._tickets:
+            due = batches.next_due(self._stock, self._tickets[0].count, self._tickets[0].called, looked)
+            if due < self._next_due:
+                self._background.later(due - now(), self._on_due)  # the open draw keeps the thread alive
+                self._next_due = due
 
     def _answer(self, ticket: Ticket, outcome: float | Exception) -> None:
         self._tickets.remove(ticket)
@@ -167,7 +176,9 @@ class Line:
     def _on_failure(self, draw: _Draw, error: Exception) -> None:
         first = draw.first
         has_spare = draw.size > first.count
-        if has_spare and not draw.is_withdrawn and isinstance(error, Refused | UsageError):
+        if draw.up_to and not draw.is_withdrawn and isinstance(error, Busy | Refused | UsageError):
+            self._stock = batches.after_denied_schedule(self._stock, draw.asked, now(), is_busy=isinstance(error, Busy))
+        elif has_spare and not draw.is_withdrawn and isinstance(error, Refused | UsageError):
             self._stock = batches.after_refusal(self._stock, draw.size, now())
         elif draw.is_withdrawn or (has_spare and isinstance(error, Busy)) or (draw.is_try and first.blocking):
             self._stock = batches.without_demand(self._stock)
@@ -183,15 +194,23 @@ class Line:
             if self._draw or not self._serve_between_draws():  # after a KeyboardInterrupt this step can come twice
                 return
             first = self._tickets[0]
-            size, may_wait = batches.next_request(self._stock, [one.count for one in self._tickets], now())
-            draw = self._draw = _Draw(size, first, is_try=not (may_wait and first.blocking))
-        command = self._command_for(size, waits=not draw.is_try)
+            size, may_wait, up_to = batches.next_request(self._stock, [one.count for one in self._tickets], now())
+            draw = self._draw = _Draw(size, first, is_try=not (may_wait and first.blocking), up_to=up_to if first.blocking else 0)
+        command = self._command_for(size, waits=not draw.is_try, up_to=draw.up_to)
+        if draw.up_to:
+            self._background.later(batches.LIFETIME, self._withdraw_if_useless)
         draw.call = _call.Call(command, functools.partial(self._on_event, draw))
         self._background.ask(draw.call, functools.partial(self._on_answer, draw))
         self._withdraw_if_useless()  # the caller may have left while kondctl started
 
-    def _command_for(self, count: int, *, waits: bool) -> Command:
-        return replace(self.command, flags={**self.command.flags, "count": count, "wait": waits or None})
+    def _command_for(self, count: int, *, waits: bool, up_to: int = 0) -> Command:
+        return replace(self.command, flags={**self.command.flags, "count": count, "wait": waits or None, "up-to": up_to or None})
+
+    def _on_due(self) -> None:
+        with self._lock:
+            self._next_due = math.inf
+            self._serve()
+        self._withdraw_if_useless()
 
     def _on_event(self, draw: _Draw, event: Event) -> None:
         def on_overdue() -> None:
@@ -217,7 +236,8 @@ class Line:
             else:
                 seen = answer["now"]  # kondctl's time: this process may have been frozen since
                 throttled = 0 if draw.waits_since is None else seen - draw.waits_since
-                self._stock = batches.after_grant(self._stock, batches.Grant(draw.size, draw.asked, seen, throttled))
+                grant = batches.Grant(draw.size, draw.asked, seen, throttled, draw.up_to, interval=answer.get("remainder", 0))
+                self._stock = batches.after_grant(self._stock, grant)
                 self._serve()
                 self._check_soon(self._tickets, fits=draw.size)
             if self._serve_between_draws():
@@ -252,12 +272,15 @@ class Line:
             self._is_checking = 0 < self._checked < largest
             return largest if self._is_checking else None
 
-    def _withdraw_if_useless(self) -> None:
+    def _withdraw_if_useless(self, *, expects_callers: bool = True) -> None:
+        """A draw with a schedule outlasts the callers that were served, because it is meant for their next calls."""
         with self._lock:
             draw = self._draw
             if draw is None or draw.call is None:
                 return
-            if self._tickets and (draw.size == self._tickets[0].count or not draw.is_overdue):
+            if self._tickets and (not draw.is_overdue or (draw.size == self._tickets[0].count and not draw.up_to)):
+                return
+            if not self._tickets and expects_callers and draw.up_to and now() < draw.asked + batches.LIFETIME:
                 return
             draw.is_withdrawn, draw.reason = True, ""
         draw.call.finish()
