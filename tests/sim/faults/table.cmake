@@ -128,7 +128,7 @@ konductor_fault(NAME withdrawal_cut_short SOURCE kondctl/protocol/acquire/claim_
   FINDS "in haste" MEANS "after a timeout on a slow server, the claim is granted to nobody and blocks all for a TTL")
 konductor_fault(NAME void_grant_used SOURCE kondctl/protocol/acquire/grant_wait.cpp WORLD ratelimit BOUND 40
   FINDS "with a void grant" MEANS "after an outage all that were granted meanwhile start together")
-konductor_fault(NAME used_grant_adopted SOURCE kondctl/protocol/acquire/claim_machine.cpp WORLD ratelimit BOUND 20
+konductor_fault(NAME used_grant_adopted SOURCE kondctl/protocol/acquire/existing_claim.cpp WORLD ratelimit BOUND 20
   FINDS "uses a grant again" MEANS "one holder passes a rate limit as often as it likes")
 konductor_fault(NAME rate_not_stored SOURCE plugins/ratelimit/decide.cpp WORLD ratelimit BOUND 20
   FINDS "than burst and rate allow|consumes too much" MEANS "claims that come one by one are not limited")
