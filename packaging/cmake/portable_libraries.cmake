@@ -15,6 +15,8 @@ if(KONDUCTOR_PORTABLE)
   # The library's symbols stay private, so that a plugin which loads the system's libstdc++ uses only that one. libgcc stays
   # shared: with two unwinders, the host could not catch what a plugin's constructor throws.
   string(APPEND CMAKE_EXE_LINKER_FLAGS " -static-libstdc++ -Wl,--exclude-libs,ALL")
+  # The arithmetic of libgcc is static, though. std::format needs conversions that the shared libgcc has only since GCC 13.
+  string(APPEND CMAKE_CXX_LINK_EXECUTABLE " -l:libstdc++.a -lgcc")
   string(APPEND CMAKE_EXE_LINKER_FLAGS_RELEASE " -Wl,--strip-debug")
   find_library(KONDUCTOR_YAML_CPP_ARCHIVE libyaml-cpp.a REQUIRED)
   target_include_directories(konductor_yaml_cpp SYSTEM INTERFACE $<TARGET_PROPERTY:yaml-cpp::yaml-cpp,INTERFACE_INCLUDE_DIRECTORIES>)
