@@ -18,8 +18,8 @@ LeavingOut leaving_out;  // a konductor_decide has no context
 
 }  // namespace
 
-const konductor_kind& built_kind(const std::string& name) {
-  const std::string path = PLUGIN_DIR "/" + name + ".so";
+const konductor_kind& built_kind(std::string_view name) {
+  const std::string path = PLUGIN_DIR "/" + std::string(name) + ".so";
   void* library = dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (library == nullptr) throw std::runtime_error("cannot open " + path);
   return *static_cast<const konductor_plugin*>(dlsym(library, "konductor_plugin_v1"))->kinds[0];

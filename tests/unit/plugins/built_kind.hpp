@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <random>
 #include <string>
+#include <string_view>
 
 /// For tests that use konductor/testing.hpp on the plugins as they are built.
 namespace konductor::kind_test {
@@ -19,7 +20,7 @@ using plugin::testing::World;
 inline constexpr std::int64_t second = 1'000'000;
 
 /// The first kind of lib/konductor/1/NAME.so.
-const konductor_kind& built_kind(const std::string& name);
+const konductor_kind& built_kind(std::string_view name);
 
 /// The kind, as a host calls it that has left out claims. The kind's own decide stays in use.
 const konductor_kind& with_left_out(const konductor_kind& kind, std::int64_t units, std::int64_t waiting,
