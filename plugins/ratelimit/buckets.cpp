@@ -116,14 +116,14 @@ void Buckets::take(std::optional<KeyDigest> key, std::int64_t count) {
 }
 
 /// A schedule lets a client use the refill as it comes, although a small burst could not store the refill of one round
-/// trip. The client may use one more unit after each interval, for at most longest_schedule.
+/// trip. The client may use one more unit after each interval, for at most max_schedule_time.
 ///
 /// Invariants, for both the total and the key:
 /// 1. A schedule takes only the refill. The bucket keeps its units, so a schedule cancels no reservation.
 /// 2. No unit is due before the rate has refilled that unit and all units of earlier schedules. So the units that are
 ///    granted and due within a span of time stay within the burst and the refill of that span.
 /// 3. The interval is long enough for each claim with a share to get the same pace. So one round through the queue
-///    takes about longest_schedule, and a long queue gets no schedules.
+///    takes about max_schedule_time, and a long queue gets no schedules.
 ///
 /// Example: the limit is 50 per second, and a second claim waits. The interval is 40 ms, so the schedule has 12 units.
 /// The bucket then gets no refill for 240 ms, and the second claim is granted 20 ms after that.
@@ -134,7 +134,7 @@ std::int64_t Buckets::schedule(std::optional<KeyDigest> key, std::int64_t wanted
     if (std::cmp_greater_equal(std::ranges::count_if(state_.keys, is_running), max_key_schedules)) return 0;
     interval = std::max(interval, shortest_interval(key_rate_, state_.keys[*key], shares.of_key));
   }
-  const auto units = std::min(wanted, static_cast<std::int64_t>(Wide{longest_schedule} * nanos_per_micro / interval));
+  const auto units = std::min(wanted, static_cast<std::int64_t>(Wide{max_schedule_time} * nanos_per_micro / interval));
   if (units == 0) return 0;
   const auto time_to_refill = [units](const Rate& rate) {
     return static_cast<std::int64_t>(divided_up(rate.parts(units), rate.limit));

@@ -22,7 +22,7 @@ inline constexpr std::int64_t max_pause_duration = max_period;
 inline constexpr std::size_t max_keys = 1400;         // each takes at most 46 of the state's 65,536 bytes
 inline constexpr std::size_t max_key_schedules = 48;  // keys with a running schedule, which takes 18 more bytes
 /// Clients compute the units of a schedule from this constant, so it can never change.
-inline constexpr std::int64_t longest_schedule = second / 2;
+inline constexpr std::int64_t max_schedule_time = second / 2;
 
 struct Spec {
   Rate total;

@@ -34,13 +34,13 @@ class RatePromises final : public Promises {
       Use grant{*at, count};
       grant.interval = std::chrono::nanoseconds{entry.value("remainder", std::int64_t{0})};
       if (grant.interval.count() > 0) {
-        grant.scheduled = std::min<std::int64_t>(up_to - count, longest_schedule / grant.interval);
+        grant.scheduled = std::min<std::int64_t>(up_to - count, max_schedule_time / grant.interval);
         if (grant.scheduled <= 0) oracle_.violated(commit, "a grant has a schedule that its claim cannot use");
       }
       grants_[entry.at("token").get<std::int64_t>()] = {grant, &bucket};
       bucket.grants.push_back(grant);
       if (exceeds(bucket, bucket.grants, *at, Duration{0}) ||
-          exceeds(bucket, bucket.grants, *at + longest_schedule, Duration{0}))
+          exceeds(bucket, bucket.grants, *at + max_schedule_time, Duration{0}))
         oracle_.violated(commit, "grants more than burst and rate allow");
     }
   }
@@ -72,7 +72,7 @@ class RatePromises final : public Promises {
 
  private:
   static constexpr Duration use_within = std::chrono::seconds{5};
-  static constexpr Duration longest_schedule = std::chrono::milliseconds{500};
+  static constexpr Duration max_schedule_time = std::chrono::milliseconds{500};
   // Each process takes the server's time from Date headers, which have whole seconds.
   static constexpr Duration clock_error = std::chrono::seconds{2};
 

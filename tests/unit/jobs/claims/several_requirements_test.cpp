@@ -170,7 +170,8 @@ TEST(Lines, let_the_oldest_job_ask_when_many_of_a_higher_priority_have_passed_it
   for (int number = 0; number < 100; ++number) lines.put(std::to_string(number), demand_in("x", 5, 2 + number));
   for (int number = 0; number < jobs::WaitQueues::max_passed; ++number) {
     EXPECT_FALSE(lines.may_ask("old"));
-    EXPECT_EQ(std::ranges::contains(lines.widen(std::to_string(number)), "old"), lines.may_ask("old"));
+    const auto changed = lines.widen(std::to_string(number));
+    EXPECT_EQ(std::ranges::contains(changed, "old"), lines.may_ask("old"));
   }
   EXPECT_TRUE(lines.may_ask("old"));
 }

@@ -101,7 +101,7 @@ TEST_F(RateLimitSchedule, is_given_to_only_as_many_keys_as_the_state_has_room_fo
   for (std::size_t key = 0; key < ratelimit::max_key_schedules; ++key)
     ASSERT_GT(interval_for(100, std::to_string(key)), 0);
   EXPECT_EQ(interval_for(100, "last"), 0);
-  world_.now += ratelimit::longest_schedule;
+  world_.now += ratelimit::max_schedule_time;
   EXPECT_GT(interval_for(100, "later"), 0);
 }
 
