@@ -9,6 +9,7 @@ set(headers
   include/konductor/abi/hints.h
   include/konductor/abi/input.h
   include/konductor/abi/observe.h
+  include/konductor/abi/schedules.h
   include/konductor/abi/values.h
   include/konductor/plugin.h
   include/konductor/plugin.hpp

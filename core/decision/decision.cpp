@@ -314,7 +314,8 @@ Ledger with_grants(Ledger ledger, const Decision& decision, std::uint64_t primit
                        .rv = claim.metadata.resource_version,
                        .given = verdict.given,
                        .at = {},
-                       .remainder = verdict.remainder};
+                       .remainder = verdict.remainder,
+                       .schedule = verdict.schedule};
     if (decision.dates_grants) grant.at = kube::to_rfc3339_micro(decision.now);
     ledger.pending.push_back(std::move(grant));
     ledger.last_token = token;
@@ -338,14 +339,17 @@ Result<Decision> decide_on_first(const DecisionInput& input, const ClaimView& vi
   const auto& claims = view.index(input.primitive.name);
   const auto waiting = claims.waiting().size();
   if (waiting > input.max_claims) return decide(input);  // only decide() finds the claims over the limit
+  if (input.kind.sees_each_partition) {
+    DecisionBuilder builder(input, /*claims=*/0);
+    builder.add_first_of_each(claims, view);
+    auto decision = builder.finish();
+    if (decision && decision->plan.asks_for_all) return decide(input);
+    return decision;
+  }
   // The plugin answers each attempt with a final plan, or asks for more claims, for partitions, or for all claims.
   for (std::size_t count = std::max(1U, input.first_claims);; count *= growth) {
     DecisionBuilder builder(input, std::min(count, waiting));
-    if (input.kind.sees_each_partition) {
-      builder.add_first_of_each(claims, view);
-    } else {
-      builder.add_first(claims, count, view);
-    }
+    builder.add_first(claims, count, view);
     auto decision = builder.finish();
     if (decision && decision->plan.asks_for_partitions) decision = decide_on_partitions(input, claims, view);
     if (decision && decision->plan.asks_for_all) return decide(input);

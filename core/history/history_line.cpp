@@ -161,6 +161,7 @@ HistoryLine identity_line(const Claim& claim, const KindDeclaration& kind) {
 void add_terms(HistoryLine& line, const Claim& claim, const KindDeclaration& kind) {
   // A claim holds no units while it waits, after it has ended, or if its grant has used the units up.
   line.units = claim.status.held_units > 0 ? claim.status.held_units : requested_units(claim, kind);
+  if (claim.status.schedule) line.units += claim.status.schedule->units;
   line.requested_at = kube::WallTime{kube::Duration{claim.spec.requested_at}};
   if (claim.status.granted_at.empty()) return;
   line.item = claim.status.given;

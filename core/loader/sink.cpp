@@ -68,6 +68,9 @@ Sink& self(void* context) {
 constexpr konductor_amounts checked_amounts{
     [](void* context, std::int64_t duration) noexcept { self(context).retry_after(duration); },
     [](void* context, std::int64_t units) noexcept { self(context).remainder(units); }};
+constexpr konductor_schedules checked_schedules{[](void* context, std::int64_t units, std::int64_t interval) noexcept {
+  self(context).schedule({units, interval});
+}};
 
 }  // namespace
 
@@ -86,7 +89,7 @@ Sink::Sink(Mode mode) : mode_(mode), c_sink_{} {
   c_sink_.event = [](void* context, konductor_event_type type, konductor_str reason, konductor_str message) noexcept {
     self(context).event(type, reason, message);
   };
-  c_sink_.extension = find_sink_extension<&checked_amounts>;
+  c_sink_.extension = find_sink_extension<&checked_amounts, &checked_schedules>;
 }
 
 Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
@@ -95,6 +98,7 @@ Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
   holders_report_ = kind.holders_report;
   has_outcomes_ = kind.has_outcomes();
   offers_amounts_ = kind.offers_amounts();
+  offers_schedules_ = kind.offers_schedules();
 }
 
 void Sink::begin(const Observation& observation) {
@@ -265,6 +269,12 @@ void Sink::retry_after(std::int64_t duration) {
 
 void Sink::remainder(std::int64_t units) {
   if (auto* latest = take_amount(units, VerdictKind::grant_consume, "remainder")) latest->remainder = units;
+}
+
+void Sink::schedule(Schedule given) {
+  if (!offers_schedules_) fail("gives a schedule, but its kind does not declare use_within and the integer spec.upTo");
+  if (given.units <= 0 || given.interval_ns <= 0) fail("gives a schedule whose units or interval are not above 0");
+  if (auto* latest = take_amount(given.units, VerdictKind::grant_consume, "schedule")) latest->schedule = given;
 }
 
 void Sink::state(konductor_str json) {

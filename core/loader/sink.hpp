@@ -14,10 +14,12 @@
 
 namespace konductor::core {
 
-/// Implements konductor_sink::extension for a sink whose only extension is `Amounts`.
-template <const konductor_amounts* Amounts>
-const void* find_sink_extension(void* /*context*/, konductor_str name) noexcept {
-  return name.data != nullptr && std::string_view(name.data, name.size) == KONDUCTOR_AMOUNTS ? Amounts : nullptr;
+/// Implements konductor_sink::extension.
+template <const konductor_amounts* Amounts, const konductor_schedules* Schedules>
+const void* find_sink_extension(void* /*context*/, konductor_str given) noexcept {
+  const auto name = given.data == nullptr ? std::string_view() : std::string_view(given.data, given.size);
+  if (name == KONDUCTOR_SCHEDULES) return Schedules;
+  return name == KONDUCTOR_AMOUNTS ? Amounts : nullptr;
 }
 
 /// Implements konductor_sink, to which a plugin's `decide` gives its output. It validates the output and collects it in
@@ -49,9 +51,10 @@ class Sink {
   void event(konductor_event_type type, konductor_str reason, konductor_str message);
   void retry_after(std::int64_t duration);
   void remainder(std::int64_t units);
+  void schedule(Schedule given);
 
  private:
-  /// An amount (retry_after or remainder) belongs to the latest verdict. Returns that verdict, or null after a breach.
+  /// An amount, such as a remainder, belongs to the latest verdict. Returns that verdict, or null after a breach.
   Verdict* take_amount(std::int64_t amount, VerdictKind kind, std::string_view what);
   void fail(const std::string& what);
   /// A null pointer with a length is a breach. In all take_ functions, `what` names the string in the breach.
@@ -74,6 +77,7 @@ class Sink {
   bool holders_report_ = false;
   bool has_outcomes_ = false;
   bool offers_amounts_ = false;
+  bool offers_schedules_ = false;
   konductor_sink c_sink_;
   const Observation* observation_ = nullptr;
   Plan plan_;

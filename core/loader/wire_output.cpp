@@ -24,7 +24,8 @@ enum class SinkCall : std::uint8_t {
   look_again_at,
   event,
   retry_after,
-  remainder
+  remainder,
+  schedule
 };
 
 /// What a plugin passed for a struct pointer. `longer`: the struct has non-zero members that this host does not know.
@@ -131,6 +132,14 @@ void record_amount(void* context, std::int64_t amount) noexcept {
   if (auto* const to = begin_call(context, Call, &SinkRecorder::Record::amounts_left)) to->number(amount);
 }
 
+void record_schedule(void* context, std::int64_t units, std::int64_t interval) noexcept {
+  auto* const to = begin_call(context, SinkCall::schedule, &SinkRecorder::Record::amounts_left);
+  if (to == nullptr) return;
+  to->number(units);
+  to->number(interval);
+}
+
+constexpr konductor_schedules recorded_schedules{record_schedule};
 constexpr konductor_amounts recorded_amounts{record_amount<SinkCall::retry_after>, record_amount<SinkCall::remainder>};
 
 /// Rebuilds a struct with the recorded Shape. For Shape::longer, struct_size also covers the non-zero `tail`, so that
@@ -199,6 +208,17 @@ void replay_event(WireReader& from, const konductor_sink& sink) {
   sink.event(sink.context, type, reason, next_text(from));
 }
 
+template <class Extension>
+const Extension& extension_of(const konductor_sink& sink, std::string_view name) {
+  return *static_cast<const Extension*>(sink.extension(sink.context, {name.data(), name.size()}));
+}
+
+void replay_schedule(WireReader& from, const konductor_sink& sink) {
+  const auto units = next_number<std::int64_t>(from);
+  const auto interval = next_number<std::int64_t>(from);
+  extension_of<konductor_schedules>(sink, KONDUCTOR_SCHEDULES).schedule(sink.context, units, interval);
+}
+
 }  // namespace
 
 SinkRecorder::SinkRecorder() {
@@ -211,7 +231,7 @@ SinkRecorder::SinkRecorder() {
   c_sink_.need = record_need;
   c_sink_.look_again_at = record_look_again_at;
   c_sink_.event = record_event;
-  c_sink_.extension = find_sink_extension<&recorded_amounts>;
+  c_sink_.extension = find_sink_extension<&recorded_amounts, &recorded_schedules>;
 }
 
 void SinkRecorder::begin(std::size_t claim_count) {
@@ -236,9 +256,7 @@ std::string_view SinkRecorder::finish(const DecideReturn& returned) {
 }
 
 std::optional<DecideReturn> replay(std::string_view record, const konductor_sink& sink) {
-  constexpr std::string_view name = KONDUCTOR_AMOUNTS;
-  const auto& amounts =
-      *static_cast<const konductor_amounts*>(sink.extension(sink.context, {name.data(), name.size()}));
+  const auto& amounts = extension_of<konductor_amounts>(sink, KONDUCTOR_AMOUNTS);
   WireReader from(record);
   for (;;) {
     switch (next_number<SinkCall>(from)) {
@@ -251,6 +269,7 @@ std::optional<DecideReturn> replay(std::string_view record, const konductor_sink
       case SinkCall::event: replay_event(from, sink); break;
       case SinkCall::retry_after: amounts.retry_after(sink.context, next_number<std::int64_t>(from)); break;
       case SinkCall::remainder: amounts.remainder(sink.context, next_number<std::int64_t>(from)); break;
+      case SinkCall::schedule: replay_schedule(from, sink); break;
       case SinkCall::end: {  // a reader that has failed returns 0, which is also `end`
         const DecideReturn returned{next_number<std::int32_t>(from), kube::Duration{next_number<std::int64_t>(from)}};
         if (from.failed() || from.left() != 0) return std::nullopt;

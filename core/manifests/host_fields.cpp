@@ -368,6 +368,7 @@ json claim_status_properties(const KindDeclaration& kind) {
         "remainder applies to a claim that reports units that were already used. It is the number of these units that "
         "did not fit into one of the limits, and that this limit has therefore not counted.");
   }
+  if (kind.offers_schedules()) properties["schedule"] = schedule_schema();
   if (kind.offers_lifetime())
     properties["lifetime"] = claim_lifetime(
         "lifetime is the lifetime in effect for this claim. With Pod, the claim is held until its Pod finishes or is "

@@ -43,6 +43,14 @@ json given_schema(const KindDeclaration& kind) {
   return schema::text(description.c_str(), max_length);
 }
 
+json schedule_schema() {
+  return schema::object(
+      "schedule has the further units that were granted because of spec.upTo. The client may use one of them after "
+      "each interval.",
+      {{"units", schema::int64("units is the number of further units.")},
+       {"intervalNanoseconds", schema::int64("intervalNanoseconds is the time between two units.")}});
+}
+
 json ledger_schema(const KindDeclaration& kind) {
   json entry = {{"claim", schema::text("claim is the claim, as NAMESPACE/NAME.", /*max_length=*/317)},
                 {"uid", schema::text("uid is the UID of the claim.", /*max_length=*/64)},
@@ -54,6 +62,7 @@ json ledger_schema(const KindDeclaration& kind) {
   if (!kind.given_word.empty()) entry["given"] = given_schema(kind);
   if (kind.consumes()) entry["at"] = schema::date_time("at is when the grant was decided, by the API server's clock.");
   if (kind.offers_amounts()) entry["remainder"] = schema::int64("remainder is the claim's status.remainder.");
+  if (kind.offers_schedules()) entry["schedule"] = schedule_schema();
   json properties = {
       {"lastToken", schema::int64("lastToken is the highest fencing token so far.")},
       {"seen", schema::text("seen is a resourceVersion. Each list of claims that is at least as new shows all grants "

@@ -18,6 +18,7 @@ konductor_library(core_model
     primitive_status.cpp
     readiness.cpp
     reservation.cpp
+    schedule.cpp
     unknown_field.cpp
     tokens.cpp
     upkeep.cpp
@@ -48,6 +49,7 @@ konductor_library(core_model
     readiness.hpp
     reasons.hpp
     reservation.hpp
+    schedule.hpp
     reserved_keys.hpp
     unknown_field.hpp
     stall.hpp

@@ -183,6 +183,7 @@ void read_status(const json& object, const KindDeclaration& kind, Claim& claim) 
   if (kind.offers_amounts()) {
     claim.status.retry_after_s = kube::integer_at(object, "status.retryAfterSeconds").value_or(0);
     claim.status.remainder = kube::integer_at(object, "status.remainder").value_or(0);
+    claim.status.schedule = schedule_at(object, "status.schedule");
   }
   const json* granted = kube::condition_of(object, "Granted");
   if (granted == nullptr) return;

@@ -97,6 +97,7 @@ struct Claim {
     std::string served;              // status of its condition Served (the wait is over); empty: absent
     std::int64_t retry_after_s = 0;  // status.retryAfterSeconds; 0: not given
     std::int64_t remainder = 0;      // status.remainder: reported units that the grant has not counted
+    std::optional<Schedule> schedule;
   };
 
   Metadata metadata;

@@ -71,6 +71,7 @@ kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, con
                  {"conditions", conditions_of(kind, Phase::granted, granted_reason, message, server_now)}};
   // An absent status.lifetime means TTL.
   if (term.lifetime != ClaimLifetime::ttl) status["lifetime"] = to_string(term.lifetime);
+  if (grant.schedule) status["schedule"] = to_json(*grant.schedule);
   if (!grant.given.empty()) status["given"] = grant.given;
   if (!grant.at.empty()) status["grantedAt"] = grant.at;  // a consumed grant counts from its decision
   if (grant.remainder > 0) status["remainder"] = grant.remainder;
@@ -152,11 +153,10 @@ kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim
   return status_patch(kind, claim, {{"conditions", conditions_with(claim, std::move(updated))}});
 }
 
-kube::Request report_outcome(const KindDeclaration& kind, const Claim& claim, const std::string& outcome) {
-  const json metadata = {
-      {"uid", claim.metadata.uid}, {"resourceVersion", claim.metadata.resource_version}, {"ownerReferences", nullptr}};
-  const json patch = {{"metadata", metadata}, {"spec", {{"outcome", outcome}}}};
-  return kube::merge_patch(kind.claim_resource(), claim.metadata.name, patch);
+kube::Request report_outcome(const KindDeclaration& kind, const kube::NamespacedName& claim,
+                             const kube::Preconditions& seen, const std::string& outcome) {
+  const json metadata = {{"uid", seen.uid}, {"resourceVersion", seen.resource_version}, {"ownerReferences", nullptr}};
+  return kube::merge_patch(kind.claim_resource(), claim, {{"metadata", metadata}, {"spec", {{"outcome", outcome}}}});
 }
 
 kube::Request remove_claim(const KindDeclaration& kind, const Claim& claim) {

@@ -62,7 +62,8 @@ kube::Request explain_unresolved(const KindDeclaration& kind, const Claim& claim
 
 /// Sent by the holder: sets spec.outcome. It also removes the owner references, so that the claim outlives its Pod
 /// until the outcome is recorded. The resourceVersion keeps a late report from ending a restarted holder's work.
-kube::Request report_outcome(const KindDeclaration& kind, const Claim& claim, const std::string& outcome);
+kube::Request report_outcome(const KindDeclaration& kind, const kube::NamespacedName& claim,
+                             const kube::Preconditions& seen, const std::string& outcome);
 
 kube::Request remove_claim(const KindDeclaration& kind, const Claim& claim);
 

@@ -6,6 +6,7 @@
 #include "kube/values/error.hpp"
 #include "kube/values/resource.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <string>
 #include <vector>
@@ -186,6 +187,13 @@ struct KindDeclaration {
   [[nodiscard]] bool consumes() const { return use_within > 0; }
   /// Returns whether claims have the host's status.retryAfterSeconds and status.remainder.
   [[nodiscard]] bool offers_amounts() const { return consumes() && !own_amounts; }
+  /// Returns whether claims can request a Schedule, and have the host's status.schedule.
+  [[nodiscard]] bool offers_schedules() const {
+    const auto is_up_to = [](const FieldDeclaration& field) {
+      return field.path == up_to_path && field.type == ValueType::integer;
+    };
+    return offers_amounts() && std::ranges::any_of(claim_fields, is_up_to);
+  }
   /// Returns whether claims have spec.outcome.
   [[nodiscard]] bool has_outcomes() const { return holders_report || reports_unused_grants; }
   /// Returns the unambiguous name, such as "widget.example.com".

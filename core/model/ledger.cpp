@@ -33,6 +33,7 @@ Result<PendingGrant> parse_pending(const json& item) {
   if (grant.claim.empty() || grant.uid.empty() || !units || !token || *units < 0)
     return std::unexpected(unreadable("an entry of pending lacks claim, uid, units or token"));
   grant.remainder = kube::integer_at(item, "remainder").value_or(0);
+  grant.schedule = schedule_at(item, "schedule");
   return grant;
 }
 
@@ -111,6 +112,7 @@ json to_json(const Ledger& ledger) {
     if (!grant.given.empty()) pending.back()["given"] = grant.given;
     if (!grant.at.empty()) pending.back()["at"] = grant.at;
     if (grant.remainder > 0) pending.back()["remainder"] = grant.remainder;
+    if (grant.schedule) pending.back()["schedule"] = to_json(*grant.schedule);
   }
   json written = {{"lastToken", ledger.last_token}, {"seen", ledger.seen}, {"pending", std::move(pending)}};
   if (!ledger.served.empty()) written["served"] = list_by_namespace(ledger.served, "token");

@@ -25,6 +25,7 @@ struct PendingGrant {
   std::string given = {};      // the value that the grant carries
   std::string at = {};         // only for a consumed grant: when it was decided, RFC 3339
   std::int64_t remainder = 0;  // reported units that were not counted
+  std::optional<Schedule> schedule = {};
   bool operator==(const PendingGrant&) const = default;
 };
 

@@ -2,6 +2,7 @@
 
 #include "core/model/facts.hpp"
 #include "core/model/intent.hpp"
+#include "core/model/schedule.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -153,11 +154,12 @@ struct Verdict {
   VerdictKind kind = VerdictKind::wait;
   std::string reason;
   std::string message;
-  std::int64_t grace = 0;        // only for revoke
-  std::string given = {};        // only for grants: the value that the grant carries
-  bool parks = false;            // only for wait: valid until the spec or a claim of its partition changes
-  std::int64_t retry_after = 0;  // only for wait: microseconds until it could be granted; 0: unknown
-  std::int64_t remainder = 0;    // only for grant_consume: reported units that were not counted
+  std::int64_t grace = 0;                 // only for revoke
+  std::string given = {};                 // only for grants: the value that the grant carries
+  bool parks = false;                     // only for wait: valid until the spec or a claim of its partition changes
+  std::int64_t retry_after = 0;           // only for wait: microseconds until it could be granted; 0: unknown
+  std::int64_t remainder = 0;             // only for grant_consume: reported units that were not counted
+  std::optional<Schedule> schedule = {};  // only for grant_consume
 };
 
 enum class ConditionStatus { false_, true_, unknown };

@@ -177,8 +177,9 @@ void ClaimAcquirer::renew(const KnownWorkload& known, Now now) {
 }
 
 void ClaimAcquirer::release(const ManagedClaim& claim, const char* outcome) {
-  if (outcome != nullptr) return send(claim, Verb::patch, core::report_outcome(*claim.kind, claim.claim, outcome));
-  send(claim, Verb::remove, core::remove_claim(*claim.kind, claim.claim));
+  if (outcome == nullptr) return send(claim, Verb::remove, core::remove_claim(*claim.kind, claim.claim));
+  const auto& meta = claim.claim.metadata;
+  send(claim, Verb::patch, core::report_outcome(*claim.kind, meta.name, {meta.uid, meta.resource_version}, outcome));
 }
 
 void ClaimAcquirer::forget(const std::string& key) {

@@ -34,17 +34,15 @@ Result<int> parse_signal(const std::string& text) {
                 kube::quoted(text)});
 }
 
-/// If claims have the integer spec.upTo, a grant can include units for later. Only a program can use such units, so no
-/// other command has a flag for that field.
+/// Only a program can use the units of a schedule, so no other command has this flag.
 void add_up_to_flag(const core::KindDeclaration& kind, core::CommandDeclaration& hold) {
   const core::FlagDeclaration flag{.name = "up-to",
                                    .placeholder = "N",
                                    .help = "Accept further units for later, up to N units in all",
-                                   .path = "spec.upTo",
+                                   .path = core::up_to_path,
                                    .type = core::ValueType::integer};
-  const auto is_its_field = [&flag](const auto& field) { return field.path == flag.path && field.type == flag.type; };
-  if (!kind.consumes() || std::ranges::none_of(kind.claim_fields, is_its_field)) return;
-  if (!std::ranges::contains(hold.flags, flag.name, &core::FlagDeclaration::name)) hold.flags.push_back(flag);
+  if (kind.offers_schedules() && !std::ranges::contains(hold.flags, flag.name, &core::FlagDeclaration::name))
+    hold.flags.push_back(flag);
 }
 
 }  // namespace

@@ -33,8 +33,9 @@ std::string text_of(const Plan& plan) {
   std::string text =
       fmt::format("{} {} {}", plan.state.value_or(""), plan.status.value_or(""), plan.look_again_at.value_or(0));
   for (const auto& verdict : plan.verdicts)
-    text += fmt::format("\n{} {} {} {} {} {} {} {}", verdict.claim, static_cast<int>(verdict.kind), verdict.reason,
-                        verdict.message, verdict.grace, verdict.given, verdict.retry_after, verdict.remainder);
+    text += fmt::format("\n{} {} {} {} {} {} {} {} {}", verdict.claim, static_cast<int>(verdict.kind), verdict.reason,
+                        verdict.message, verdict.grace, verdict.given, verdict.retry_after, verdict.remainder,
+                        verdict.schedule ? core::to_json(*verdict.schedule).dump() : "");
   for (const auto& condition : plan.conditions)
     text += fmt::format("\n{} {} {} {}", condition.type, static_cast<int>(condition.status), condition.reason,
                         condition.message);

@@ -7,6 +7,7 @@
 #include <konductor/hints.hpp>
 #include <konductor/plugin.hpp>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -130,16 +131,25 @@ void publish_status(const Decision& decision, const Sink& sink) {
   }
 }
 
+/// Returns whether the first claims in the host's order are not enough: the spec or a hand-over changes that order, or
+/// a denial must say how many claims are ahead.
+bool needs_whole_queue(const Spec& spec, const State& state, const Input& input) {
+  const auto needs_it = [](const Claim& claim) { return claim.waits() ? claim.no_wait() : !claim.successor().empty(); };
+  return spec.order.changes_order() || !state.hand_overs.empty() || std::ranges::any_of(input, needs_it);
+}
+
 Answer decide_lease(const Input& input, const Sink& sink) {
   const auto spec = parse_spec(input.spec());
   const auto state = parse_state(input.state());
   if (!spec || !state) return Answer::not_understood;
+  if (!input.has_all() && needs_whole_queue(*spec, *state, input)) return Answer::show_all;
 
   std::vector<ClaimIn> claims;
   claims.reserve(input.size());
   for (const Claim claim : input) claims.push_back(read_claim(claim, input.namespace_name()));
 
-  const Decision decision = decide(*spec, *state, claims, input.max_grants() > 0, input.now());
+  Decision decision = decide(*spec, *state, claims, input.max_grants() > 0, input.now());
+  decision.status.waiting += input.left_out_waiting();
   if (decision.grant) sink.grant(*decision.grant);
   if (decision.revoke)
     sink.revoke(*decision.revoke, decision.revocation->reason, decision.revocation->message, spec->grace);
@@ -172,6 +182,7 @@ constexpr konductor_kind lease =
         .claim(names("LeaseRequest", "leaserequests", "leaserequest"),
                "A LeaseRequest asks for a Lease, in the name of one workload, and holds it once it is granted.")
         .primitive_field("lease")
+        .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
         .spec(spec_schema)
         .status(status_schema)
         .claim_spec(claim_schema)
@@ -184,4 +195,4 @@ constexpr konductor_kind lease =
 }  // namespace
 }  // namespace konductor::lease
 
-KONDUCTOR_PLUGIN("lease", "0.5.2", 4, &konductor::lease::lease);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("lease", "0.6.0", 7, &konductor::lease::lease);  // 7: the oldest ABI minor it runs on

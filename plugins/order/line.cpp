@@ -255,7 +255,7 @@ std::int64_t requested_priority(const Rules& rules, const Claim& claim) {
 }
 
 Line::Line(const Rules& rules, std::span<const Claim> claims, std::int64_t now, std::int64_t max_units)
-    : is_input_order_(rules.priority_aging <= 0 && !rules.max_priority && !rules.has_turns()), count_(claims.size()) {
+    : is_input_order_(!rules.changes_order()), count_(claims.size()) {
   if (is_input_order_) return;
   std::vector<Entry> entries;
   const std::int64_t phase = phase_of(rules, now);

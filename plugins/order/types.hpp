@@ -22,6 +22,10 @@ struct Rules {
   bool keys_take_turns = false;  // keys share the units; with `takes_turns`, within each namespace
 
   [[nodiscard]] constexpr bool has_turns() const noexcept { return takes_turns || keys_take_turns; }
+  /// Returns whether the order can differ from the host's.
+  [[nodiscard]] constexpr bool changes_order() const noexcept {
+    return priority_aging > 0 || max_priority || has_turns();
+  }
 };
 
 /// The fields of a claim that decide its position in the queue.

@@ -161,6 +161,7 @@ std::vector<Claim> queue_of(const Input& input, std::optional<std::string_view> 
 struct Served {
   std::int64_t waiting = 0;                   // how many claims still wait
   std::optional<std::string_view> first_uid;  // of the claim for which items were left free
+  std::size_t passed = 0;  // claims without `no_wait` that were granted or skipped before one blocked the queue
 };
 
 /// The claim `first_uid` also stays first if a higher priority takes the items that were left free for it.
@@ -175,15 +176,17 @@ Served serve(const Input& input, std::optional<std::string_view> first_uid, Stoc
     const bool is_possible = count <= std::min(stock.size, max_count);
     if (is_blocked || !is_possible || count > stock.available()) {
       let_wait(claim, count, stock, sink);
+      if (!is_possible && !is_blocked && !claim.no_wait()) ++served.passed;
       if (!is_possible || claim.no_wait()) continue;
       const bool has_free_items = !is_blocked && stock.available() > 0;
       if (has_free_items || (!served.first_uid && claim.uid() == first_uid)) served.first_uid = claim.uid();
       is_blocked = true;
       continue;
     }
-    if (grants == input.max_grants()) return {served.waiting, first_uid};
+    if (grants == input.max_grants()) return {served.waiting, first_uid, served.passed};
     sink.grant(claim.index(), take(stock, count));
     ++grants;
+    if (!claim.no_wait()) ++served.passed;
     --served.waiting;
   }
   return served;
@@ -224,6 +227,11 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
   const auto first_uid = spec->takes_turns ? stored.string("firstClaim") : std::nullopt;
   Stock stock = stock_of(spec->items, input);
   const Served served = serve(input, first_uid, stock, sink);
+  // A left-out claim may be next, or its reason may change with that of the first claims.
+  const auto waited_for_unknown = [](const Claim& claim) { return claim.reason() == item_unknown_reason; };
+  const bool needs_all =
+      served.passed >= KONDUCTOR_FEW || stock.unknown || std::ranges::any_of(input, waited_for_unknown);
+  if (needs_all && !input.has_all()) return plugin::Answer::show_all;
   const auto next_first_uid = spec->takes_turns ? served.first_uid : std::nullopt;
   if ((spec->rotates && stock.last_given) || next_first_uid != first_uid) {
     plugin::JsonWriter state;
@@ -231,7 +239,7 @@ plugin::Answer decide(const Input& input, const Sink& sink) {
     if (next_first_uid) state.string("firstClaim", *next_first_uid);
     sink.state(state.text());
   }
-  publish_status(stock, served.waiting, sink);
+  publish_status(stock, served.waiting + input.left_out_waiting(), sink);
   return plugin::Answer::decided;
 }
 

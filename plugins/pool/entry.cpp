@@ -85,6 +85,7 @@ constexpr konductor_kind pool =
         .primitive_field("pool")
         .units_field("count")
         .gives("item")
+        .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
         .spec(spec_schema)
         .status(status_schema)
         .columns(columns)
@@ -95,4 +96,4 @@ constexpr konductor_kind pool =
 }  // namespace
 }  // namespace konductor::pool
 
-KONDUCTOR_PLUGIN("pool", "0.6.0", 4, &konductor::pool::pool);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("pool", "0.7.0", 7, &konductor::pool::pool);  // 7: the oldest ABI minor it runs on

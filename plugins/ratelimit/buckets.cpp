@@ -127,21 +127,21 @@ void Buckets::take(std::optional<KeyDigest> key, std::int64_t count) {
 ///
 /// Example: the limit is 50 per second, and a second claim waits. The interval is 40 ms, so the schedule has 12 units.
 /// The bucket then gets no refill for 240 ms, and the second claim is granted 20 ms after that.
-std::int64_t Buckets::schedule(std::optional<KeyDigest> key, std::int64_t wanted, Shares shares) {
+std::optional<Buckets::Schedule> Buckets::schedule(std::optional<KeyDigest> key, std::int64_t wanted, Shares shares) {
   Wide interval = shortest_interval(total_rate_, state_.total, shares.of_total);
   if (key) {
     const auto is_running = [](const auto& one) { return one.second.scheduled > 0; };
-    if (std::cmp_greater_equal(std::ranges::count_if(state_.keys, is_running), max_key_schedules)) return 0;
+    if (std::cmp_greater_equal(std::ranges::count_if(state_.keys, is_running), max_key_schedules)) return std::nullopt;
     interval = std::max(interval, shortest_interval(key_rate_, state_.keys[*key], shares.of_key));
   }
   const auto units = std::min(wanted, static_cast<std::int64_t>(Wide{max_schedule_time} * nanos_per_micro / interval));
-  if (units == 0) return 0;
+  if (units == 0) return std::nullopt;
   const auto time_to_refill = [units](const Rate& rate) {
     return static_cast<std::int64_t>(divided_up(rate.parts(units), rate.limit));
   };
   state_.total.scheduled += time_to_refill(total_rate_);
   if (key) state_.keys[*key].scheduled += time_to_refill(key_rate_);
-  return static_cast<std::int64_t>(interval);
+  return Schedule{units, static_cast<std::int64_t>(interval)};
 }
 
 /// Adds units that the work has already spent to one bucket. Unlike take(), this function may use more than the burst.

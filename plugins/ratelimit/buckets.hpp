@@ -41,9 +41,12 @@ class Buckets {
     std::int64_t of_total = 1;
     std::int64_t of_key = 1;
   };
-  /// Adds a schedule of at most `wanted` units to the grant that take() has just booked. Returns the interval between
-  /// its units in nanoseconds, or 0 if there is no schedule.
-  [[nodiscard]] std::int64_t schedule(std::optional<KeyDigest> key, std::int64_t wanted, Shares shares);
+  struct Schedule {
+    std::int64_t units = 0;
+    std::int64_t interval_nanoseconds = 0;
+  };
+  /// Adds a schedule of at most `wanted` units to the grant that take() has just booked, if the rate allows one.
+  [[nodiscard]] std::optional<Schedule> schedule(std::optional<KeyDigest> key, std::int64_t wanted, Shares shares);
 
   /// Books units that are already spent, also as debt, on one bucket: the key's, or without a key the total.
   /// Returns how many units were not booked, because they exceed maxDebt.

@@ -196,12 +196,12 @@ class Pass {
     return true;
   }
 
-  /// The remainder is the only number that the host records with a consumed grant, so it carries the interval.
   void add_schedule(const Claim& claim, std::optional<KeyDigest> key) {
     const std::int64_t up_to = claim.integer(up_to_field).value_or(0);
-    if (!competition_ || up_to <= count_of(claim) || !sink_.takes_amounts()) return;
+    if (!competition_ || up_to <= count_of(claim) || !sink_.takes_schedules()) return;
     const Buckets::Shares shares{competition_->for_total, key ? competition_->for_key[*key] : 1};
-    sink_.remainder(buckets_.schedule(key, up_to - count_of(claim), shares));
+    if (const auto schedule = buckets_.schedule(key, up_to - count_of(claim), shares))
+      sink_.schedule(schedule->units, schedule->interval_nanoseconds);
   }
 
   /// The units are already spent. So the total and the key are charged independently, each up to its maxDebt.

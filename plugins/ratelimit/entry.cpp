@@ -139,7 +139,7 @@ constexpr std::string_view claim_schema = R"json({
     "truncate": {"type": "boolean",
       "description": "truncate says what happens if pause is longer than the RateLimit's maxPause. If truncate is true, the RateLimit pauses for maxPause. By default, the claim is denied with the reason PauseTooLong. It cannot be changed."},
     "upTo": {"type": "integer", "format": "int32", "minimum": 1, "maximum": 1000000000,
-      "description": "upTo requests a schedule of further units, and is the most units that the client can use, including count. The SDKs set it if the burst is too small for their callers. The claim waits only for count. If the grant has a schedule, status.remainder is its interval in nanoseconds. The client may then use one more unit after each interval that ends within 500ms of the grant, until it has upTo units. It cannot be changed."}}})json";
+      "description": "upTo requests a schedule of further units, and is the most units that the client can use, including count. The SDKs set it if the burst is too small for their callers. The claim waits only for count. The grant may then have further units in status.schedule, which are all due within 500ms. It cannot be changed."}}})json";
 
 /// The order of these fields must match the indices in codec.hpp.
 constexpr konductor_field claim_fields[] = {

@@ -21,7 +21,7 @@ func stockAtTheBurst(change func(*stock)) *stock {
 func scheduledStock(size, upTo int) *stock {
 	return stockAtTheBurst(func(s *stock) {
 		s.units = 26
-		s.add(batchRequest{size, true, upTo}, receipt{0, testInterval}, 0)
+		s.add(batchRequest{size, true, upTo}, receipt{0, schedule{min(upTo-size, 25), testInterval}}, 0)
 	})
 }
 

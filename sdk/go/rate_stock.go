@@ -17,8 +17,7 @@ const (
 	grantsBeforeSpare = 4                      // a crowd that comes only once needs fewer grants, and must leave no units unused
 	largestBurst      = 1_000_000_000
 
-	longestSchedule = 500 * time.Millisecond // the description of a RateLimitClaim's spec.upTo defines it
-	scheduleCatchUp = 20 * time.Millisecond  // a schedule that is later than this slips, so that its unused units do not add up to a burst
+	scheduleCatchUp = 20 * time.Millisecond // a schedule that is later than this slips, so that its unused units do not add up to a burst
 	shortestSleep   = time.Millisecond
 )
 
@@ -202,8 +201,7 @@ func (s *stock) add(r batchRequest, granted receipt, throttled time.Duration) {
 	expires := granted.seen.Add(batchLifetime)
 	s.batches = append(s.batches, batch{left: r.size, expires: expires})
 	s.knowsSchedules = s.knowsSchedules || r.upTo > 0
-	if interval := granted.interval; r.upTo > 0 && interval > 0 {
-		units := min(r.upTo-r.size, int(longestSchedule/interval))
+	if units, interval := granted.schedule.Units, granted.schedule.Interval; units > 0 {
 		s.batches = append(s.batches, batch{units, expires, interval, granted.seen.Add(time.Duration(units) * interval)})
 		s.ceilingExpires = granted.seen.Add(ceilingLifetime) // a higher burst would not be faster
 	}

@@ -59,9 +59,16 @@ type status struct {
 	Grace              metav1.Duration `json:"grace"`
 	RetryAfterSeconds  int64           `json:"retryAfterSeconds"`
 	Remainder          int             `json:"remainder"`
+	Schedule           schedule        `json:"schedule"`
 	PrimitiveUID       string          `json:"primitiveUID"`
 	ObservedGeneration int64           `json:"observedGeneration"`
 	OpenedRound        int64           `json:"openedRound"`
+}
+
+// A schedule has further units of a grant, which are due one interval apart.
+type schedule struct {
+	Units    int           `json:"units"`
+	Interval time.Duration `json:"intervalNanoseconds"`
 }
 
 type condition struct {

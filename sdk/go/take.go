@@ -13,14 +13,14 @@ var errVoid = errors.New("the grant has expired, because this process saw it too
 // A receipt is what remains of a grant that is used up.
 type receipt struct {
 	seen     clock.Instant // the grant was not void at this time
-	interval time.Duration // of its schedule; 0: it has none
+	schedule schedule
 }
 
 // take waits for a grant of a kind with UseWithin. The operator deletes the claim.
 func (r *request) take(ctx context.Context) (granted receipt, err error) {
 	err = r.ask(ctx, func(_ context.Context, g grant) error {
 		g.stopWatching()
-		granted = receipt{clock.Now(), time.Duration(g.state.Status.Remainder)}
+		granted = receipt{clock.Now(), g.state.Status.Schedule}
 		switch {
 		case ageOfGrant(g.state, granted.seen.Sub(g.claim.sent)) <= r.kind.UseWithin:
 			return nil

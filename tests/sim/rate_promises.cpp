@@ -32,11 +32,11 @@ class RatePromises final : public Promises {
       if (limit == 0) oracle_.violated(commit, "grants while it is paused");
       const auto [count, up_to] = requests_[entry.at("uid").get<std::string>()];
       Use grant{*at, count};
-      grant.interval = std::chrono::nanoseconds{entry.value("remainder", std::int64_t{0})};
-      if (grant.interval.count() > 0) {
-        grant.scheduled = std::min<std::int64_t>(up_to - count, max_schedule_time / grant.interval);
-        if (grant.scheduled <= 0) oracle_.violated(commit, "a grant has a schedule that its claim cannot use");
-      }
+      grant.scheduled = kube::integer_at(entry, "schedule.units").value_or(0);
+      grant.interval = std::chrono::nanoseconds{kube::integer_at(entry, "schedule.intervalNanoseconds").value_or(0)};
+      if (grant.scheduled > 0 &&
+          (count + grant.scheduled > up_to || grant.scheduled * grant.interval > max_schedule_time))
+        oracle_.violated(commit, "a grant has a schedule that its claim cannot use");
       grants_[entry.at("token").get<std::int64_t>()] = {grant, &bucket};
       bucket.grants.push_back(grant);
       if (exceeds(bucket, bucket.grants, *at, Duration{0}) ||

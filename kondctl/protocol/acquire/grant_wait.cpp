@@ -339,6 +339,7 @@ GrantWait::Next GrantWait::consume_grant() {
   outcome.grant->ttl = core::max_ttl;
   outcome.grant->is_used_up = true;
   outcome.grant->remainder = view().claim.status.remainder;
+  outcome.grant->schedule = view().claim.status.schedule;
   const kube::WallTime start_by{Duration{view().claim.status.granted_time + request.kind->use_within}};
   outcome.grant->start_by = context_.now.mono + (start_by - claim_.operator_time(context_.now));
   return outcome;
@@ -405,7 +406,8 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
                    .adopted = claim_.adopted,
                    .watch = watch_.id(),
                    .given = claim.status.given,
-                   .outlasts_command = claim_.found_holding && outlasts_command(view(), context_.request)};
+                   .outlasts_command = claim_.found_holding && outlasts_command(view(), context_.request),
+                   .resource_version = claim.metadata.resource_version};
   return outcome;
 }
 

@@ -54,6 +54,7 @@ nlohmann::json grant_to_json(const GrantedClaim& claim) {
                            {"release", release_command(*request.kind, request.primitive, request.claim)}};
   if (!grant.given.empty()) fields["given"] = grant.given;
   if (grant.remainder > 0) fields["remainder"] = grant.remainder;
+  if (grant.schedule) fields["schedule"] = core::to_json(*grant.schedule);
   if (grant.is_used_up)
     for (const char* field : {"ttl", "lifetime", "release"}) fields.erase(field);
   return fields;

@@ -26,6 +26,8 @@ using nlohmann::json;
 
 // ClaimMachine used lower ids, so its late responses are ignored here.
 constexpr std::uint64_t first_id = std::uint64_t{1} << 32U;
+// The pause between polls for a recorded outcome, while a watch that could be dead should show it.
+constexpr Duration watched_poll_pause = std::chrono::milliseconds{500};
 
 // Returns the timeout of an API request. It leaves time for retries within the TTL if the server does not respond.
 Duration request_timeout_for(Duration limit, Duration ttl) {
@@ -48,6 +50,7 @@ HoldMachine::HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTi
       renewals_(held_.grant, state_.delay),
       watch_(settings, now) {
   state_.last_id += first_id;
+  version_ = held_.grant.resource_version;
   if (held_.grant.watch != 0) watch_.adopt(held_.grant.watch, now);
   if (!held_.grant.is_used_up) return;
   stage_ = Stage::lost;
@@ -85,11 +88,12 @@ void HoldMachine::begin_release(MonoTime until, const char* outcome) {
   if (outcome != nullptr) release_.outcome = outcome;
   if (stage_ == Stage::holding && held_.grant.outlasts_command) is_over_ = true;
   stage_ = Stage::releasing;
-  watch_.drop();
   renewals_.slot().clear();
   refresh_.clear();
   release_.until = until;
-  release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : Operation::refresh, MonoTime{});  // at once
+  if (release_.outcome.empty()) watch_.drop();
+  const Operation report = version_.empty() ? Operation::refresh : Operation::report;
+  release_.slot.plan(release_.outcome.empty() ? Operation::withdraw : report, MonoTime{});  // at once
   // This is the problem to report if no request of the release gets a response.
   release_.problem = renewals_.last_error() ? renewals_.last_error()->detail : "no answer in time";
 }
@@ -126,6 +130,7 @@ void HoldMachine::on_renewal(const Result<json>& response, MonoTime sent) {
     renewals_.plan_after(sent, state_.delay);
     return observe(*seen);
   }
+  version_ = seen->claim.metadata.resource_version;
   renewals_.on_success(seen->claim, sent, state_);
 }
 
@@ -145,8 +150,8 @@ void HoldMachine::on_refresh(const Result<json>& response) {
   state_.watch(watch_, held_.kind->claim_resource(), held_.claim, seen->claim.metadata.resource_version);
 }
 
-/// Drives the report of the work's outcome: GET the claim, PATCH spec.outcome, then poll until the operator has
-/// recorded it. Only then is the claim deleted, because until then it is the only record of the outcome.
+/// Drives the report of the work's outcome: PATCH spec.outcome, and wait until the watch or a poll shows that the
+/// operator has recorded it. Only then is the claim deleted, because until then it is the only record of the outcome.
 void HoldMachine::on_report(Operation op, const Result<json>& response) {
   const auto seen = response ? parse_claim_snapshot(*response, *held_.kind) : std::unexpected(response.error());
   if (!seen && (is_retryable(seen.error().code) || seen.error().code == Errc::conflict))
@@ -159,7 +164,7 @@ void HoldMachine::on_report(Operation op, const Result<json>& response) {
     if (op == Operation::report) return on_report_failed({Errc::invalid, "the API server dropped spec.outcome"});
     if (!core::holds(claim.status.phase))
       return on_report_failed({Errc::invalid, "it is " + std::string(to_string(claim.status.phase))});
-    release_.claim = claim;
+    version_ = claim.metadata.resource_version;
     return release_.slot.plan(Operation::report, now);
   }
   if (!release_.is_reported) {
@@ -170,9 +175,14 @@ void HoldMachine::on_report(Operation op, const Result<json>& response) {
   }
   release_.problem = "no operator has answered yet";
   // The operator records the outcome and then ends the claim. So a claim that still holds is not recorded yet.
-  if (claim.awaits_record()) return release_.slot.plan(Operation::refresh, now + state_.delay.next());
+  if (!claim.awaits_record()) return withdraw();
+  release_.slot.plan(Operation::refresh, now + (watch_.is_running() ? watched_poll_pause : state_.delay.next()));
+}
+
+void HoldMachine::withdraw() {
+  watch_.drop();
   release_.outcome.clear();
-  release_.slot.plan(Operation::withdraw, now);
+  release_.slot.plan(Operation::withdraw, state_.now.mono);
 }
 
 void HoldMachine::retry_report(const Error& error) {
@@ -195,8 +205,7 @@ void HoldMachine::on_report_failed(const Error& error) {
   if (release_.outcome == core::grant_unused)
     state_.note(fmt::format("the claim {} counts as used, although no work has begun: {}", kube::to_string(held_.claim),
                             error.detail));
-  release_.outcome.clear();
-  release_.slot.plan(Operation::withdraw, state_.now.mono);
+  withdraw();
 }
 
 void HoldMachine::on_deleted(const Result<json>& response) {
@@ -209,7 +218,19 @@ void HoldMachine::on_deleted(const Result<json>& response) {
   state_.plan(release_.slot, {Operation::withdraw, error});
 }
 
+/// Only the end of the claim matters. It replaces the response to the report, if that has not arrived yet.
+void HoldMachine::on_update_after_report(const WatchTracker::Update& update) {
+  if (update.object) {
+    const auto seen = parse_claim_snapshot(*update.object, *held_.kind);
+    if (!seen || !core::is_terminal(seen->claim.status.phase)) return;
+  }
+  release_.slot.clear();
+  if (!update.object) return on_report_failed({Errc::not_found, "somebody deleted it"});
+  on_report(Operation::refresh, *update.object);
+}
+
 void HoldMachine::on_update(const WatchTracker::Update& update) {
+  if (stage_ == Stage::releasing) return on_update_after_report(update);
   if (!update.object) return lose_deleted("somebody deleted the claim " + kube::to_string(held_.claim));
   const auto seen = parse_claim_snapshot(*update.object, *held_.kind);
   if (!seen) return;
@@ -265,7 +286,7 @@ kube::Request HoldMachine::compose_request(Operation op) {
   const std::string& uid = held_.grant.uid;
   if (op == Operation::withdraw) return kube::delete_object(claims, held_.claim, {uid, {}});
   if (op == Operation::refresh) return kube::get(claims, held_.claim);
-  if (op == Operation::report) return core::report_outcome(*held_.kind, release_.claim, release_.outcome);
+  if (op == Operation::report) return core::report_outcome(*held_.kind, held_.claim, {uid, version_}, release_.outcome);
   return kube::merge_patch(claims, held_.claim, compose_renewal(uid, renewals_.next_renew_time(state_.now.server)));
 }
 
@@ -295,6 +316,7 @@ void HoldMachine::lose_deleted(std::string why) {
 
 void HoldMachine::finish(const std::string& problem) {
   stage_ = Stage::finished;
+  watch_.drop();
   release_.slot.clear();
   state_.step.finished = true;
   if (!problem.empty()) state_.step.problem = describe_failed_release(problem);

@@ -41,7 +41,6 @@ class HoldMachine {
     std::string outcome;       // to report; empty: there is none, or the operator has recorded it
     bool is_reported = false;  // spec.outcome is on the claim
     bool noted_delay = false;  // the user was told that the success is not stored yet
-    core::Claim claim;         // as the last GET showed it
   };
 
   void begin_release(MonoTime until, const char* outcome);
@@ -52,6 +51,8 @@ class HoldMachine {
   void on_report(Operation op, const Result<nlohmann::json>& response);
   void retry_report(const Error& error);
   void on_report_failed(const Error& error);
+  void withdraw();
+  void on_update_after_report(const WatchTracker::Update& update);
   void on_deleted(const Result<nlohmann::json>& response);
   void on_update(const WatchTracker::Update& update);
   void observe(const ClaimSnapshot& seen);
@@ -72,6 +73,7 @@ class HoldMachine {
   HoldState state_;
   Stage stage_ = Stage::holding;
   bool is_over_ = false;  // there is nothing to release: the claim has ended, or it outlasts the command
+  std::string version_;   // the claim's last known resourceVersion, the precondition of a report; may be empty
   Renewals renewals_;
   WatchTracker watch_;
   RequestSlot refresh_;

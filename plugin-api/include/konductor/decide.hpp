@@ -144,6 +144,13 @@ class Sink {
   void remainder(std::int64_t units) const noexcept {
     if (const auto* host = amounts()) host->remainder(sink_->context, units);
   }
+  /// Whether the host supports abi/schedules.h. If not, schedule() does nothing.
+  [[nodiscard]] bool takes_schedules() const noexcept { return extension(KONDUCTOR_SCHEDULES) != nullptr; }
+  /// Follows grant_consume().
+  void schedule(std::int64_t units, std::int64_t interval_nanoseconds) const noexcept {
+    if (const auto* host = static_cast<const konductor_schedules*>(extension(KONDUCTOR_SCHEDULES)))
+      host->schedule(sink_->context, units, interval_nanoseconds);
+  }
   void state(std::string_view json) const noexcept { sink_->state(sink_->context, str(json)); }
   void status(std::string_view json) const noexcept { sink_->status(sink_->context, str(json)); }
   void condition(std::string_view type, konductor_condition_status status, std::string_view reason,
@@ -166,10 +173,13 @@ class Sink {
     sink_->verdict(sink_->context, claim, &made);
   }
 
-  [[nodiscard]] const konductor_amounts* amounts() const noexcept {
+  [[nodiscard]] const void* extension(std::string_view name) const noexcept {
     constexpr std::size_t end = offsetof(konductor_sink, extension) + sizeof(void*);
     if (sink_->struct_size < end || sink_->extension == nullptr) return nullptr;
-    return static_cast<const konductor_amounts*>(sink_->extension(sink_->context, str(KONDUCTOR_AMOUNTS)));
+    return sink_->extension(sink_->context, str(name));
+  }
+  [[nodiscard]] const konductor_amounts* amounts() const noexcept {
+    return static_cast<const konductor_amounts*>(extension(KONDUCTOR_AMOUNTS));
   }
 
   const konductor_sink* sink_;

@@ -6,7 +6,7 @@
  * usually claims, the objects that request it. Each kind has one pure function, `decide`, which reads one primitive and
  * its claims and gives verdicts. It has no I/O, clock, threads or client. Its input is in abi/input.h, its output in
  * abi/decide.h, and its view of other objects in abi/observe.h. The declarations are in abi/declare.h and
- * abi/commands.h. abi/facts.h, abi/hints.h and abi/amounts.h are extensions.
+ * abi/commands.h. abi/facts.h, abi/hints.h, abi/amounts.h and abi/schedules.h are extensions.
  *
  * RULES OF THE BOUNDARY
  *  - A struct is FROZEN (its layout never changes) or GROWS (it is passed by pointer only, has its size in
@@ -31,6 +31,7 @@
 #include <konductor/abi/facts.h>
 #include <konductor/abi/hints.h>
 #include <konductor/abi/observe.h>
+#include <konductor/abi/schedules.h>
 #include <konductor/abi/values.h>
 
 #include <stddef.h>

@@ -20,7 +20,7 @@ AT_THE_BURST = Stock(calls=1, units=1, granted=0, run=1000, grants=100, ceiling=
 
 def scheduled(up_to: int = 100, size: int = 1) -> Stock:
     """Returns a stock with a schedule of 50 units a second, which begins at 0."""
-    return batches.after_grant(replace(AT_THE_BURST, units=26), Grant(size, 0, 0, up_to=up_to, interval=20_000_000))
+    return batches.after_grant(replace(AT_THE_BURST, units=26), Grant(size, 0, 0, up_to=up_to, scheduled=min(up_to - size, 25), interval=0.02))
 
 
 def take_all(stock: Stock, now: float) -> tuple[Stock, int]:
@@ -146,11 +146,11 @@ class World:
         size, _, up_to = process.request
         begins = max(now, self.scheduled_until)
         interval = math.ceil(1e9 * max(shares / self.rate, begins - now + 1 / self.rate))
-        units = max(min(up_to - size, batches.LONGEST_SCHEDULE // interval), 0)
+        units = max(min(up_to - size, 500_000_000 // interval), 0)
         self.full_at = max(self.full_at, begins) + (size + units) / self.rate
         self.scheduled_until = begins + units / self.rate
         throttled = now - process.asked - self.trip / 2
-        return Grant(size, process.asked, now + self.trip / 2, throttled, up_to, interval if units else 0)
+        return Grant(size, process.asked, now + self.trip / 2, throttled, up_to, units, interval / 1e9)
 
 
 @pytest.mark.parametrize("callers", [1, 100])
@@ -175,7 +175,8 @@ def requests(fake: Fake, monkeypatch: pytest.MonkeyPatch) -> list[dict[str, obje
     def say(player: Player, event: str, **members: object) -> None:
         if event == "granted":
             requests.append(dict(player.command.flags))
-            members["remainder"] = 1_000_000 if player.command.flags["up-to"] else 0
+            if up_to := player.command.flags["up-to"]:
+                members["schedule"] = {"units": min(up_to - player.command.flags["count"], 500), "intervalNanoseconds": 1_000_000}
         plain_say(player, event, **members)
 
     requests: list[dict[str, object]] = []

@@ -145,6 +145,9 @@ SIZE(amounts, 16);
 MEMBER(amounts, retry_after, 0, 8);
 MEMBER(amounts, remainder, 8, 8);
 
+SIZE(schedules, 8);
+MEMBER(schedules, schedule, 0, 8);
+
 SIZE(flag_hint, 32);
 MEMBER(flag_hint, flag, 0, 16);
 MEMBER(flag_hint, advice, 16, 16);

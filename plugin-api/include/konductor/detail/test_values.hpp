@@ -67,6 +67,8 @@ struct Verdict {
   std::int64_t grace = 0;
   std::int64_t retry_after = 0;
   std::int64_t remainder = 0;
+  std::int64_t scheduled_units = 0;
+  std::int64_t interval_nanoseconds = 0;
 };
 
 struct Condition {
@@ -174,6 +176,11 @@ struct Recorder {
     if (auto& verdicts = of(context).verdicts; !verdicts.empty()) verdicts.back().*Amount = amount;
   }
 
+  static void set_schedule(void* context, std::int64_t units, std::int64_t interval) noexcept {
+    set_amount<&Verdict::scheduled_units>(context, units);
+    set_amount<&Verdict::interval_nanoseconds>(context, interval);
+  }
+
   konductor_sink sink() {
     konductor_sink made{};
     made.struct_size = sizeof(made);
@@ -198,6 +205,8 @@ struct Recorder {
     };
     made.extension = [](void* /*self*/, konductor_str name) noexcept -> const void* {
       static constexpr konductor_amounts amounts = {set_amount<&Verdict::retry_after>, set_amount<&Verdict::remainder>};
+      static constexpr konductor_schedules schedules = {set_schedule};
+      if (view(name) == KONDUCTOR_SCHEDULES) return &schedules;
       return view(name) == KONDUCTOR_AMOUNTS ? &amounts : nullptr;
     };
     return made;

@@ -24,7 +24,6 @@ CALLS_PER_SPARE = 4  # units never come back, so a run must have so many calls f
 GRANTS_BEFORE_SPARE = 4  # a crowd that comes only once needs fewer grants, and must leave no units unused
 LARGEST_BURST = 1_000_000_000
 
-LONGEST_SCHEDULE = 500_000_000  # nanoseconds; the description of a RateLimitClaim's spec.upTo defines it
 CATCH_UP = 0.02  # a schedule that is later than this slips, so that its unused units do not add up to a burst
 SHORTEST_SLEEP = 0.001
 
@@ -52,7 +51,8 @@ class Grant(NamedTuple):
     seen: float  # by kondctl
     throttled: float = 0.0
     up_to: int = 0  # of its request
-    interval: int = 0  # of its schedule, in nanoseconds; 0: it has none
+    scheduled: int = 0  # the units of its schedule
+    interval: float = 0.0  # of its schedule
 
 
 @dataclass(frozen=True)
@@ -142,9 +142,9 @@ def after_grant(stock: Stock, grant: Grant) -> Stock:
     batches = (*fresh, Batch(grant.size, expires, void))
     if grant.up_to:
         stock = replace(stock, knows_schedules=True)
-    if grant.up_to and grant.interval:
-        units, interval = min(grant.up_to - grant.size, LONGEST_SCHEDULE // grant.interval), grant.interval / 1e9
-        batches = (*batches, Batch(units, expires, void, interval, ends=grant.seen + units * interval))
+    if grant.scheduled:
+        ends = grant.seen + grant.scheduled * grant.interval
+        batches = (*batches, Batch(grant.scheduled, expires, void, grant.interval, ends))
         stock = replace(stock, ceiling_expires=grant.seen + CEILING_LIFETIME)  # a higher burst would not be faster
     stock = replace(stock, batches=batches, grants=stock.grants + 1, fits=max(stock.fits, grant.size))
     return replace(stock, calls=0, units=0, units_before=stock.units, granted=grant.seen, throttled=grant.throttled)

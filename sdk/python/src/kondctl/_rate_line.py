@@ -236,7 +236,9 @@ class Line:
             else:
                 seen = answer["now"]  # kondctl's time: this process may have been frozen since
                 throttled = 0 if draw.waits_since is None else seen - draw.waits_since
-                grant = batches.Grant(draw.size, draw.asked, seen, throttled, draw.up_to, interval=answer.get("remainder", 0))
+                schedule = answer.get("schedule", {})
+                scheduled, interval = schedule.get("units", 0), schedule.get("intervalNanoseconds", 0) / 1e9
+                grant = batches.Grant(draw.size, draw.asked, seen, throttled, draw.up_to, scheduled, interval)
                 self._stock = batches.after_grant(self._stock, grant)
                 self._serve()
                 self._check_soon(self._tickets, fits=draw.size)

@@ -25,7 +25,7 @@ class RateLimitSchedule : public ::testing::Test {
     const auto verdict = world_.step().of("now");
     EXPECT_EQ(verdict.kind, KONDUCTOR_GRANT_CONSUME);
     world_.release("now");
-    return verdict.remainder;
+    return verdict.interval_nanoseconds;
   }
   /// Returns how long a new claim waits.
   std::int64_t wait_of(const std::string& key = {}) {
@@ -170,9 +170,10 @@ TEST_F(RateLimitSchedule, never_makes_more_units_due_than_the_burst_and_the_shar
       const std::int64_t now = (world_.now - start) * ns_per_us;
       for (const auto& name : decision.granted()) {
         auto& fields = world_.claim(name).fields;
-        const std::int64_t interval = decision.of(name).remainder;
-        const std::int64_t count =
-            interval > 0 ? std::min(fields["spec.upTo"].second, 1 + 500 * ns_per_ms / interval) : 1;
+        const std::int64_t interval = decision.of(name).interval_nanoseconds;
+        const std::int64_t count = 1 + decision.of(name).scheduled_units;
+        ASSERT_LE(count, fields["spec.upTo"].second);
+        ASSERT_LE((count - 1) * interval, 500 * ns_per_ms);
         for (std::int64_t i = 0; i < count; ++i) units.push_back({now, now + i * interval, fields["spec.key"].first});
         world_.release(name);
       }
