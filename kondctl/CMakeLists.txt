@@ -155,6 +155,7 @@ konductor_library(kondctl_terminal
     commands/with_flag.cpp
     commands/work_created.cpp
     edits/field_schema.cpp
+    edits/pausing.cpp
     edits/primitive_edit.cpp
     edits/value_reset.cpp
     tables/claim_order.cpp
@@ -192,6 +193,7 @@ konductor_library(kondctl_terminal
     commands/with_flag.hpp
     commands/work_created.hpp
     edits/field_schema.hpp
+    edits/pausing.hpp
     edits/primitive_edit.hpp
     edits/value_reset.hpp
     tables/claim_order.hpp
@@ -431,6 +433,7 @@ konductor_library(kondctl
     verbs/spec_warning.cpp
     verbs/unloaded_plugins.cpp
     verbs/edit.cpp
+    verbs/edit_output.cpp
     verbs/evaluate.cpp
     verbs/condition_wait.cpp
     verbs/watch_lists.cpp
@@ -444,6 +447,7 @@ konductor_library(kondctl
     verbs/manual.cpp
     verbs/operator_note.cpp
     verbs/output.cpp
+    verbs/pause.cpp
     verbs/plugin_list.cpp
     verbs/plugin_verify.cpp
     verbs/release.cpp
@@ -491,6 +495,7 @@ konductor_library(kondctl
     verbs/claim_target.hpp
     verbs/claim_verbs.hpp
     verbs/deletion_warning.hpp
+    verbs/edit_output.hpp
     verbs/missing_object.hpp
     verbs/spec_warning.hpp
     verbs/unloaded_plugins.hpp

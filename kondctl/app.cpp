@@ -157,6 +157,8 @@ ExitCode run_action(Session& session, std::span<const core::KindDeclaration> kin
     case core::Action::create: return create(session);
     case core::Action::set: return set(session);
     case core::Action::reset: return reset(session);
+    case core::Action::pause: return pause_grants(session);
+    case core::Action::resume: return resume_grants(session);
     case core::Action::delete_: return remove(session);
     case core::Action::list: return with_operator_note(session, session.options.watch, [&] { return list(session); });
     default: return with_operator_note(session, session.options.watch, [&] { return show(session); });

@@ -1113,7 +1113,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: lease
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leases.sync.konductor.io
@@ -1272,6 +1272,27 @@ spec:
                 maximum: 1000000
                 minimum: -1000000
                 type: integer
+              pause:
+                description: pause makes this object grant nothing. Holders keep their grants, and waiting claims keep their order. The commands pause and resume of kondctl set and remove this field.
+                properties:
+                  note:
+                    description: note tells the waiting workloads of this namespace why they wait.
+                    maxLength: 256
+                    type: string
+                  since:
+                    description: since is when the pause began.
+                    format: date-time
+                    maxLength: 40
+                    type: string
+                required:
+                - since
+                type: object
+              pauseAfterFailures:
+                description: "pauseAfterFailures pauses this object when this many holders in a row have failed. The failures of all keys and namespaces count together. The object then grants nothing until somebody runs the command resume of kondctl, and waiting claims keep their order. Default: 0, which means that failures never pause it."
+                format: int64
+                maximum: 1000000
+                minimum: 0
+                type: integer
               preemptionPolicy:
                 description: "preemptionPolicy says whether a waiting claim with a higher priority can take the Lease from its holder. With PreemptLowerPriority, the operator asks the holder to give up the Lease, unless the holder's claim has preemptible: false. With that policy, priorityAging has no effect. Default: Never."
                 enum:
@@ -1358,6 +1379,53 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: failures describes the holders that have failed since the last success. It is absent if there are none.
+                properties:
+                  count:
+                    description: count is how many holders have failed in a row.
+                    format: int64
+                    type: integer
+                  holders:
+                    description: holders lists the last five of them.
+                    items:
+                      description: One holder that has failed.
+                      properties:
+                        at:
+                          description: at is when the operator counted the failure.
+                          format: date-time
+                          maxLength: 64
+                          type: string
+                        holder:
+                          description: holder is the name of the holder.
+                          maxLength: 253
+                          type: string
+                        identity:
+                          description: identity is the key of the claim, if it had one.
+                          maxLength: 253
+                          type: string
+                        name:
+                          description: "name identifies the holder's claim, as NAMESPACE/NAME."
+                          maxLength: 317
+                          type: string
+                      type: object
+                    maxItems: 5
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pausedSince:
+                    description: pausedSince is when count reached spec.pauseAfterFailures.
+                    format: date-time
+                    maxLength: 64
+                    type: string
+                  resumed:
+                    description: resumed is for the operator, which notices a resume by it.
+                    maxLength: 128
+                    type: string
+                  version:
+                    description: version is for the operator, which orders failures and successes by it.
+                    maxLength: 64
+                    type: string
+                type: object
               holder:
                 description: holder is the name of the current holder, which is normally the name of a Pod.
                 type: string
@@ -1395,6 +1463,26 @@ spec:
                   acrossNamespaces:
                     description: acrossNamespaces is true once a claim of another namespace was granted. The operator then lists the claims of all namespaces.
                     type: boolean
+                  counted:
+                    description: counted lists the claims whose failure is counted, and that may still hold.
+                    items:
+                      description: One counted failure.
+                      properties:
+                        claim:
+                          description: claim is the claim, as NAMESPACE/NAME.
+                          maxLength: 317
+                          type: string
+                        uid:
+                          description: uid is the UID of the claim.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - claim
+                      - uid
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   heldElsewhere:
                     description: heldElsewhere has the units that Pods of other namespaces held at the last write. While such a namespace is being deleted, they count until its Pods have ended.
                     items:
@@ -1529,7 +1617,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: leases.sync.konductor.io
     sync.konductor.io/plugin: lease
-    sync.konductor.io/plugin-version: "0.5.2"
+    sync.konductor.io/plugin-version: "0.6.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: leaserequests.sync.konductor.io
@@ -1626,6 +1714,17 @@ spec:
                   rule: "self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
                 - message: "spec.namespace cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
+              outcome:
+                description: "outcome reports the result of the holder's work, and releases the claim. The holder sets it once. The operator counts a failure, and then deletes the claim. Work that was cancelled has the outcome Unknown."
+                enum:
+                - Failed
+                - Succeeded
+                - Unknown
+                maxLength: 16
+                type: string
+                x-kubernetes-validations:
+                - message: spec.outcome cannot be changed once it is set
+                  rule: "self == oldSelf"
               pod:
                 description: pod is the Pod that this claim is for. It is absent if the claim was not made for a Pod.
                 properties:
@@ -1709,6 +1808,8 @@ spec:
               rule: "has(self.requestedAt) == has(oldSelf.requestedAt)"
             - message: a claim with lifetime Pod must name its Pod in spec.pod
               rule: "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)"
+            - message: spec.outcome cannot be changed once it is set
+              rule: "!has(oldSelf.outcome) || has(self.outcome)"
           status:
             default:
               conditions:
@@ -1815,6 +1916,9 @@ spec:
                 description: primitiveUID is the UID of the only object that may grant this claim, or the word none if no object may grant it. The operator sets it if the claim may have been meant for a deleted object with the same name.
                 maxLength: 64
                 type: string
+              takesOutcome:
+                description: takesOutcome is true if the claim had the annotation sync.konductor.io/reports-outcome when it was granted. The deletion of such a claim means that its work has succeeded, so its holder reports any other end in spec.outcome.
+                type: boolean
               token:
                 description: token is the fencing token of the grant, a number that grows with every grant. A system that the holder writes to, such as a database, can use the token to reject a previous holder.
                 format: int64
@@ -1862,6 +1966,10 @@ spec:
           rule: "!has(self.spec.successor) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
         - message: "the status cannot be removed once it is set; delete this claim and create a new one"
           rule: "!has(oldSelf.status) || has(self.status)"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || has(oldSelf.spec.outcome) || (has(oldSelf.status) && has(oldSelf.status.phase) && oldSelf.status.phase in ['Granted', 'Revoking'])"
     selectableFields:
     - jsonPath: ".spec.lease"
     - jsonPath: ".status.phase"
@@ -2120,6 +2228,53 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: failures describes the holders that have failed since the last success. It is absent if there are none.
+                properties:
+                  count:
+                    description: count is how many holders have failed in a row.
+                    format: int64
+                    type: integer
+                  holders:
+                    description: holders lists the last five of them.
+                    items:
+                      description: One holder that has failed.
+                      properties:
+                        at:
+                          description: at is when the operator counted the failure.
+                          format: date-time
+                          maxLength: 64
+                          type: string
+                        holder:
+                          description: holder is the name of the holder.
+                          maxLength: 253
+                          type: string
+                        identity:
+                          description: identity is the key of the claim, if it had one.
+                          maxLength: 253
+                          type: string
+                        name:
+                          description: "name identifies the holder's claim, as NAMESPACE/NAME."
+                          maxLength: 317
+                          type: string
+                      type: object
+                    maxItems: 5
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pausedSince:
+                    description: pausedSince is when count reached spec.pauseAfterFailures.
+                    format: date-time
+                    maxLength: 64
+                    type: string
+                  resumed:
+                    description: resumed is for the operator, which notices a resume by it.
+                    maxLength: 128
+                    type: string
+                  version:
+                    description: version is for the operator, which orders failures and successes by it.
+                    maxLength: 64
+                    type: string
+                type: object
               holders:
                 description: holders lists the first ten holders, which are the workloads whose claims are granted. The list is meant for people. Programs should read the claims instead.
                 items:
@@ -2165,6 +2320,26 @@ spec:
                   acrossNamespaces:
                     description: acrossNamespaces is true once a claim of another namespace was granted. The operator then lists the claims of all namespaces.
                     type: boolean
+                  counted:
+                    description: counted lists the claims whose failure is counted, and that may still hold.
+                    items:
+                      description: One counted failure.
+                      properties:
+                        claim:
+                          description: claim is the claim, as NAMESPACE/NAME.
+                          maxLength: 317
+                          type: string
+                        uid:
+                          description: uid is the UID of the claim.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - claim
+                      - uid
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   heldElsewhere:
                     description: heldElsewhere has the units that Pods of other namespaces held at the last write. While such a namespace is being deleted, they count until its Pods have ended.
                     items:
@@ -2676,7 +2851,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.6.0"
+    sync.konductor.io/plugin-version: "0.7.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: pools.sync.konductor.io
@@ -2902,6 +3077,53 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: failures describes the holders that have failed since the last success. It is absent if there are none.
+                properties:
+                  count:
+                    description: count is how many holders have failed in a row.
+                    format: int64
+                    type: integer
+                  holders:
+                    description: holders lists the last five of them.
+                    items:
+                      description: One holder that has failed.
+                      properties:
+                        at:
+                          description: at is when the operator counted the failure.
+                          format: date-time
+                          maxLength: 64
+                          type: string
+                        holder:
+                          description: holder is the name of the holder.
+                          maxLength: 253
+                          type: string
+                        identity:
+                          description: identity is the key of the claim, if it had one.
+                          maxLength: 253
+                          type: string
+                        name:
+                          description: "name identifies the holder's claim, as NAMESPACE/NAME."
+                          maxLength: 317
+                          type: string
+                      type: object
+                    maxItems: 5
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pausedSince:
+                    description: pausedSince is when count reached spec.pauseAfterFailures.
+                    format: date-time
+                    maxLength: 64
+                    type: string
+                  resumed:
+                    description: resumed is for the operator, which notices a resume by it.
+                    maxLength: 128
+                    type: string
+                  version:
+                    description: version is for the operator, which orders failures and successes by it.
+                    maxLength: 64
+                    type: string
+                type: object
               holders:
                 description: holders lists the first ten holders, which are the workloads whose claims are granted. The list is meant for people. Programs should read the claims instead.
                 items:
@@ -2944,6 +3166,26 @@ spec:
                   acrossNamespaces:
                     description: acrossNamespaces is true once a claim of another namespace was granted. The operator then lists the claims of all namespaces.
                     type: boolean
+                  counted:
+                    description: counted lists the claims whose failure is counted, and that may still hold.
+                    items:
+                      description: One counted failure.
+                      properties:
+                        claim:
+                          description: claim is the claim, as NAMESPACE/NAME.
+                          maxLength: 317
+                          type: string
+                        uid:
+                          description: uid is the UID of the claim.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - claim
+                      - uid
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   heldElsewhere:
                     description: heldElsewhere has the units that Pods of other namespaces held at the last write. While such a namespace is being deleted, they count until its Pods have ended.
                     items:
@@ -3078,7 +3320,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: pools.sync.konductor.io
     sync.konductor.io/plugin: pool
-    sync.konductor.io/plugin-version: "0.6.0"
+    sync.konductor.io/plugin-version: "0.7.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: poolclaims.sync.konductor.io
@@ -3185,6 +3427,17 @@ spec:
                   rule: "self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
                 - message: "spec.namespace cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
+              outcome:
+                description: "outcome reports the result of the holder's work, and releases the claim. The holder sets it once. The operator counts a failure, and then deletes the claim. Work that was cancelled has the outcome Unknown."
+                enum:
+                - Failed
+                - Succeeded
+                - Unknown
+                maxLength: 16
+                type: string
+                x-kubernetes-validations:
+                - message: spec.outcome cannot be changed once it is set
+                  rule: "self == oldSelf"
               pod:
                 description: pod is the Pod that this claim is for. It is absent if the claim was not made for a Pod.
                 properties:
@@ -3269,6 +3522,8 @@ spec:
               rule: "has(self.requestedAt) == has(oldSelf.requestedAt)"
             - message: a claim with lifetime Pod must name its Pod in spec.pod
               rule: "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)"
+            - message: spec.outcome cannot be changed once it is set
+              rule: "!has(oldSelf.outcome) || has(self.outcome)"
           status:
             default:
               conditions:
@@ -3382,6 +3637,9 @@ spec:
                 description: primitiveUID is the UID of the only object that may grant this claim, or the word none if no object may grant it. The operator sets it if the claim may have been meant for a deleted object with the same name.
                 maxLength: 64
                 type: string
+              takesOutcome:
+                description: takesOutcome is true if the claim had the annotation sync.konductor.io/reports-outcome when it was granted. The deletion of such a claim means that its work has succeeded, so its holder reports any other end in spec.outcome.
+                type: boolean
               token:
                 description: token is the fencing token of the grant, a number that grows with every grant. A system that the holder writes to, such as a database, can use the token to reject a previous holder.
                 format: int64
@@ -3431,6 +3689,10 @@ spec:
           rule: "!has(self.spec.successor) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
         - message: "the status cannot be removed once it is set; delete this claim and create a new one"
           rule: "!has(oldSelf.status) || has(self.status)"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || has(oldSelf.spec.outcome) || (has(oldSelf.status) && has(oldSelf.status.phase) && oldSelf.status.phase in ['Granted', 'Revoking'])"
     selectableFields:
     - jsonPath: ".spec.pool"
     - jsonPath: ".status.phase"
@@ -3647,6 +3909,53 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: failures describes the holders that have failed since the last success. It is absent if there are none.
+                properties:
+                  count:
+                    description: count is how many holders have failed in a row.
+                    format: int64
+                    type: integer
+                  holders:
+                    description: holders lists the last five of them.
+                    items:
+                      description: One holder that has failed.
+                      properties:
+                        at:
+                          description: at is when the operator counted the failure.
+                          format: date-time
+                          maxLength: 64
+                          type: string
+                        holder:
+                          description: holder is the name of the holder.
+                          maxLength: 253
+                          type: string
+                        identity:
+                          description: identity is the key of the claim, if it had one.
+                          maxLength: 253
+                          type: string
+                        name:
+                          description: "name identifies the holder's claim, as NAMESPACE/NAME."
+                          maxLength: 317
+                          type: string
+                      type: object
+                    maxItems: 5
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pausedSince:
+                    description: pausedSince is when count reached spec.pauseAfterFailures.
+                    format: date-time
+                    maxLength: 64
+                    type: string
+                  resumed:
+                    description: resumed is for the operator, which notices a resume by it.
+                    maxLength: 128
+                    type: string
+                  version:
+                    description: version is for the operator, which orders failures and successes by it.
+                    maxLength: 64
+                    type: string
+                type: object
               holders:
                 description: holders lists the first ten holders, which are the workloads whose claims are granted. The list is meant for people. Programs should read the claims instead.
                 items:
@@ -3681,6 +3990,26 @@ spec:
                   acrossNamespaces:
                     description: acrossNamespaces is true once a claim of another namespace was granted. The operator then lists the claims of all namespaces.
                     type: boolean
+                  counted:
+                    description: counted lists the claims whose failure is counted, and that may still hold.
+                    items:
+                      description: One counted failure.
+                      properties:
+                        claim:
+                          description: claim is the claim, as NAMESPACE/NAME.
+                          maxLength: 317
+                          type: string
+                        uid:
+                          description: uid is the UID of the claim.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - claim
+                      - uid
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   heldElsewhere:
                     description: heldElsewhere has the units that Pods of other namespaces held at the last write. While such a namespace is being deleted, they count until its Pods have ended.
                     items:
@@ -3919,6 +4248,17 @@ spec:
                   rule: "self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
                 - message: "spec.namespace cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
+              outcome:
+                description: "outcome reports the result of the holder's work, and releases the claim. The holder sets it once. The operator counts a failure, and then deletes the claim. Work that was cancelled has the outcome Unknown."
+                enum:
+                - Failed
+                - Succeeded
+                - Unknown
+                maxLength: 16
+                type: string
+                x-kubernetes-validations:
+                - message: spec.outcome cannot be changed once it is set
+                  rule: "self == oldSelf"
               pod:
                 description: pod is the Pod that this claim is for. It is absent if the claim was not made for a Pod.
                 properties:
@@ -4003,6 +4343,8 @@ spec:
               rule: "has(self.requestedAt) == has(oldSelf.requestedAt)"
             - message: a claim with lifetime Pod must name its Pod in spec.pod
               rule: "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)"
+            - message: spec.outcome cannot be changed once it is set
+              rule: "!has(oldSelf.outcome) || has(self.outcome)"
           status:
             default:
               conditions:
@@ -4109,6 +4451,9 @@ spec:
                 description: primitiveUID is the UID of the only object that may grant this claim, or the word none if no object may grant it. The operator sets it if the claim may have been meant for a deleted object with the same name.
                 maxLength: 64
                 type: string
+              takesOutcome:
+                description: takesOutcome is true if the claim had the annotation sync.konductor.io/reports-outcome when it was granted. The deletion of such a claim means that its work has succeeded, so its holder reports any other end in spec.outcome.
+                type: boolean
               token:
                 description: token is the fencing token of the grant, a number that grows with every grant. A system that the holder writes to, such as a database, can use the token to reject a previous holder.
                 format: int64
@@ -4156,6 +4501,10 @@ spec:
           rule: "!has(self.spec.successor) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
         - message: "the status cannot be removed once it is set; delete this claim and create a new one"
           rule: "!has(oldSelf.status) || has(self.status)"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || has(oldSelf.spec.outcome) || (has(oldSelf.status) && has(oldSelf.status.phase) && oldSelf.status.phase in ['Granted', 'Revoking'])"
     selectableFields:
     - jsonPath: ".spec.rwLock"
     - jsonPath: ".status.phase"
@@ -4515,6 +4864,18 @@ spec:
                           description: rv is the resourceVersion of the claim when it was granted. A newer list shows whether the claim still exists.
                           maxLength: 64
                           type: string
+                        schedule:
+                          description: schedule has the further units that were granted because of spec.upTo. The client may use one of them after each interval.
+                          properties:
+                            intervalNanoseconds:
+                              description: intervalNanoseconds is the time between two units.
+                              format: int64
+                              type: integer
+                            units:
+                              description: units is the number of further units.
+                              format: int64
+                              type: integer
+                          type: object
                         token:
                           description: token is the fencing token of the grant.
                           format: int64
@@ -4846,7 +5207,7 @@ spec:
                 - message: "a ttl is a duration from 1s to 8760h, such as 90s, 10m or 1h30m; d is no unit, and a day is 24h"
                   rule: "self.matches('^([0-9]+([.][0-9]+)?(ns|us|ms|s|m|h))+$') && duration(self) >= duration('1s') && duration(self) <= duration('8760h')"
               upTo:
-                description: upTo requests a schedule of further units, and is the most units that the client can use, including count. The SDKs set it if the burst is too small for their callers. The claim waits only for count. If the grant has a schedule, status.remainder is its interval in nanoseconds. The client may then use one more unit after each interval that ends within 500ms of the grant, until it has upTo units. It cannot be changed.
+                description: upTo requests a schedule of further units, and is the most units that the client can use, including count. The SDKs set it if the burst is too small for their callers. The claim waits only for count. The grant may then have further units in status.schedule, which are all due within 500ms. It cannot be changed.
                 format: int32
                 maximum: 1000000000
                 minimum: 1
@@ -4999,6 +5360,18 @@ spec:
                 description: retryAfterSeconds is the number of seconds after the denial of this claim until a new claim could be granted. It is set only if the operator knows that time.
                 format: int64
                 type: integer
+              schedule:
+                description: schedule has the further units that were granted because of spec.upTo. The client may use one of them after each interval.
+                properties:
+                  intervalNanoseconds:
+                    description: intervalNanoseconds is the time between two units.
+                    format: int64
+                    type: integer
+                  units:
+                    description: units is the number of further units.
+                    format: int64
+                    type: integer
+                type: object
               token:
                 description: token is the fencing token of the grant, a number that grows with every grant. A system that the holder writes to, such as a database, can use the token to reject a previous holder.
                 format: int64
@@ -5059,7 +5432,7 @@ kind: CustomResourceDefinition
 metadata:
   annotations:
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.7.0"
+    sync.konductor.io/plugin-version: "0.8.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: semaphores.sync.konductor.io
@@ -5220,6 +5593,27 @@ spec:
                 maximum: 1000000
                 minimum: -1000000
                 type: integer
+              pause:
+                description: pause makes this object grant nothing. Holders keep their grants, and waiting claims keep their order. The commands pause and resume of kondctl set and remove this field.
+                properties:
+                  note:
+                    description: note tells the waiting workloads of this namespace why they wait.
+                    maxLength: 256
+                    type: string
+                  since:
+                    description: since is when the pause began.
+                    format: date-time
+                    maxLength: 40
+                    type: string
+                required:
+                - since
+                type: object
+              pauseAfterFailures:
+                description: "pauseAfterFailures pauses this object when this many holders in a row have failed. The failures of all keys and namespaces count together. The object then grants nothing until somebody runs the command resume of kondctl, and waiting claims keep their order. Default: 0, which means that failures never pause it."
+                format: int64
+                maximum: 1000000
+                minimum: 0
+                type: integer
               perKey:
                 description: "perKey adds a separate limit for each key, such as a customer. Every new Permit must then have a key. Permits that were created before you set perKey count only against spec.permits. Default: the Semaphore does not use keys."
                 properties:
@@ -5357,6 +5751,53 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              failures:
+                description: failures describes the holders that have failed since the last success. It is absent if there are none.
+                properties:
+                  count:
+                    description: count is how many holders have failed in a row.
+                    format: int64
+                    type: integer
+                  holders:
+                    description: holders lists the last five of them.
+                    items:
+                      description: One holder that has failed.
+                      properties:
+                        at:
+                          description: at is when the operator counted the failure.
+                          format: date-time
+                          maxLength: 64
+                          type: string
+                        holder:
+                          description: holder is the name of the holder.
+                          maxLength: 253
+                          type: string
+                        identity:
+                          description: identity is the key of the claim, if it had one.
+                          maxLength: 253
+                          type: string
+                        name:
+                          description: "name identifies the holder's claim, as NAMESPACE/NAME."
+                          maxLength: 317
+                          type: string
+                      type: object
+                    maxItems: 5
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  pausedSince:
+                    description: pausedSince is when count reached spec.pauseAfterFailures.
+                    format: date-time
+                    maxLength: 64
+                    type: string
+                  resumed:
+                    description: resumed is for the operator, which notices a resume by it.
+                    maxLength: 128
+                    type: string
+                  version:
+                    description: version is for the operator, which orders failures and successes by it.
+                    maxLength: 64
+                    type: string
+                type: object
               holders:
                 description: holders lists the first ten holders, which are the workloads whose claims are granted. The list is meant for people. Programs should read the claims instead.
                 items:
@@ -5399,6 +5840,26 @@ spec:
                   acrossNamespaces:
                     description: acrossNamespaces is true once a claim of another namespace was granted. The operator then lists the claims of all namespaces.
                     type: boolean
+                  counted:
+                    description: counted lists the claims whose failure is counted, and that may still hold.
+                    items:
+                      description: One counted failure.
+                      properties:
+                        claim:
+                          description: claim is the claim, as NAMESPACE/NAME.
+                          maxLength: 317
+                          type: string
+                        uid:
+                          description: uid is the UID of the claim.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - claim
+                      - uid
+                      type: object
+                    maxItems: 1000
+                    type: array
+                    x-kubernetes-list-type: atomic
                   heldElsewhere:
                     description: heldElsewhere has the units that Pods of other namespaces held at the last write. While such a namespace is being deleted, they count until its Pods have ended.
                     items:
@@ -5542,7 +6003,7 @@ metadata:
   annotations:
     sync.konductor.io/claims-of: semaphores.sync.konductor.io
     sync.konductor.io/plugin: semaphore
-    sync.konductor.io/plugin-version: "0.7.0"
+    sync.konductor.io/plugin-version: "0.8.0"
   labels:
     app.kubernetes.io/part-of: konductor
   name: permits.sync.konductor.io
@@ -5654,6 +6115,17 @@ spec:
                   rule: "self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')"
                 - message: "spec.namespace cannot be changed; delete this claim and create a new one"
                   rule: "self == oldSelf"
+              outcome:
+                description: "outcome reports the result of the holder's work, and releases the claim. The holder sets it once. The operator counts a failure, and then deletes the claim. Work that was cancelled has the outcome Unknown."
+                enum:
+                - Failed
+                - Succeeded
+                - Unknown
+                maxLength: 16
+                type: string
+                x-kubernetes-validations:
+                - message: spec.outcome cannot be changed once it is set
+                  rule: "self == oldSelf"
               permits:
                 default: 1
                 description: "permits is the number of units that this Permit requests from the Semaphore. Default: 1. It cannot be changed."
@@ -5750,6 +6222,8 @@ spec:
               rule: "has(self.requestedAt) == has(oldSelf.requestedAt)"
             - message: a claim with lifetime Pod must name its Pod in spec.pod
               rule: "!has(self.lifetime) || self.lifetime != 'Pod' || has(self.pod)"
+            - message: spec.outcome cannot be changed once it is set
+              rule: "!has(oldSelf.outcome) || has(self.outcome)"
           status:
             default:
               conditions:
@@ -5856,6 +6330,9 @@ spec:
                 description: primitiveUID is the UID of the only object that may grant this claim, or the word none if no object may grant it. The operator sets it if the claim may have been meant for a deleted object with the same name.
                 maxLength: 64
                 type: string
+              takesOutcome:
+                description: takesOutcome is true if the claim had the annotation sync.konductor.io/reports-outcome when it was granted. The deletion of such a claim means that its work has succeeded, so its holder reports any other end in spec.outcome.
+                type: boolean
               token:
                 description: token is the fencing token of the grant, a number that grows with every grant. A system that the holder writes to, such as a database, can use the token to reject a previous holder.
                 format: int64
@@ -5903,6 +6380,10 @@ spec:
           rule: "!has(self.spec.successor) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
         - message: "the status cannot be removed once it is set; delete this claim and create a new one"
           rule: "!has(oldSelf.status) || has(self.status)"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || (has(self.status) && has(self.status.phase) && self.status.phase != 'Pending')"
+        - message: spec.outcome can be set only while the claim is held
+          rule: "!has(self.spec.outcome) || has(oldSelf.spec.outcome) || (has(oldSelf.status) && has(oldSelf.status.phase) && oldSelf.status.phase in ['Granted', 'Revoking'])"
     selectableFields:
     - jsonPath: ".spec.semaphore"
     - jsonPath: ".status.phase"
@@ -7294,7 +7775,7 @@ spec:
       - leases
       scope: "*"
   validations:
-  - expression: "request.resource.resource != 'leaserequests' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+  - expression: "request.resource.resource != 'leaserequests' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || has(dyn(oldObject).spec.outcome) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'deleting leaserequest ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'leases' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'lease ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Lease again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
@@ -7876,7 +8357,7 @@ spec:
       - pools
       scope: "*"
   validations:
-  - expression: "request.resource.resource != 'poolclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+  - expression: "request.resource.resource != 'poolclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || has(dyn(oldObject).spec.outcome) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'deleting poolclaim ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'pools' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'pool ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Pool again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
@@ -8460,7 +8941,7 @@ spec:
       - rwlocks
       scope: "*"
   validations:
-  - expression: "request.resource.resource != 'rwlockclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+  - expression: "request.resource.resource != 'rwlockclaims' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || has(dyn(oldObject).spec.outcome) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'deleting rwlockclaim ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'rwlocks' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'rwlock ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the RWLock again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"
@@ -8787,7 +9268,7 @@ spec:
       - semaphores
       scope: "*"
   validations:
-  - expression: "request.resource.resource != 'permits' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
+  - expression: "request.resource.resource != 'permits' || !(dyn(oldObject).?status.?phase.orValue('') in ['Granted', 'Revoking']) || has(dyn(oldObject).spec.outcome) || (dyn(oldObject).?spec.?lifetime.orValue('') != 'UntilReleased' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', request.userInfo.?extra[?'authentication.kubernetes.io/pod-uid'][?0].orValue('')]) || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'deleting permit ' + request.namespace + '/' + oldObject.metadata.name + ' does not stop ' + (has(dyn(oldObject).spec.pod) ? 'pod/' + string(dyn(oldObject).spec.pod.name) : string(dyn(oldObject).spec.?holder.orValue('its holder'))) + '. The limit no longer counts it. If it is still running, delete it too'"
   - expression: "request.resource.resource != 'semaphores' || dyn(oldObject).?status.?waiting.orValue(0) <= 0 || has(namespaceObject.metadata.deletionTimestamp)"
     messageExpression: "'semaphore ' + request.namespace + '/' + oldObject.metadata.name + ' has ' + string(dyn(oldObject).?status.?waiting.orValue(0)) + ' waiting claim' + (dyn(oldObject).?status.?waiting.orValue(0) == 1 ? '' : 's') + '. Waiting claims keep their places, and nothing is granted to them. Create the Semaphore again, or end the work that waits. To list that work: kondctl status --waiting -n ' + request.namespace"

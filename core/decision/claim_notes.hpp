@@ -33,6 +33,14 @@ struct ParticipantSearch {
   bool explained = false;            // the condition Participant was written, or is being written
 };
 
+/// What the operator has done about the result of a holder's work.
+struct ResultNotes {
+  enum class Pod : std::uint8_t { not_needed, awaited, handled };
+  Pod pod = Pod::not_needed;    // the result of the Pod that has ended the claim
+  bool was_ended_here = false;  // this process has written the claim's end, which only one process can do
+  bool is_counted = false;      // the stored ledger has had its failure
+};
+
 /// The operator's in-memory state for one claim. It consists of caches and timers, so a restart loses nothing.
 struct ClaimNotes {
   std::string stamp;  // clock_stamp() of the claim when its TTL last restarted
@@ -47,6 +55,7 @@ struct ClaimNotes {
   bool over = false;                           // the claim's TTL or Pod has ended it, even if that is not written yet
   bool busy = false;                           // a write, or a request for the claim's participant, is in flight
   bool ending = false;                         // the write in flight ends the claim
+  ResultNotes result;
   LastWrite last_write;
   ParticipantSearch participant;
   bool discarded = false;                        // the plugin no longer needs the claim (VerdictKind::discard)

@@ -47,6 +47,8 @@ class ClaimView {
   /// Removes a claim that the API server no longer has. A tombstone keeps late events from restoring it.
   Change tombstone(const std::string& key, const std::string& uid);
 
+  [[nodiscard]] bool has_tombstone(const std::string& uid) const { return tombstones_.contains(uid); }
+
   /// Returns the resourceVersion up to which the view is complete. 0: there was no list yet.
   [[nodiscard]] std::uint64_t rv() const noexcept { return rv_; }
   [[nodiscard]] bool is_synced() const noexcept { return synced_; }

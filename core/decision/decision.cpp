@@ -2,6 +2,7 @@
 
 #include "core/decision/reserving.hpp"
 #include "core/decision/turns.hpp"
+#include "core/model/pause.hpp"
 #include "core/model/tokens.hpp"
 #include "kube/values/resource_version.hpp"
 
@@ -154,11 +155,13 @@ class DecisionBuilder {
     observation.claims = facts_;
     observation.observed = input_.observed;
     observation.left_out = left_out_;
+    observation.failures_in_a_row = input_.failures_in_a_row;
     auto plan = decide_with_reservations(input_.kind, observation);
     if (!plan) return std::unexpected(plan.error());
     decision_.plan = std::move(*plan);
+    if (input_.pause != nullptr) apply_pause(decision_.plan, observation, *input_.pause);
     classify_verdicts();
-    decision_.complete = decision_.grants < input_.max_grants;
+    decision_.complete = input_.pause != nullptr || decision_.grants < input_.max_grants;
     decision_.now = input_.now;
     decision_.dates_grants = input_.kind.consumes();
     return std::move(decision_);

@@ -19,6 +19,8 @@
 
 namespace konductor::core {
 
+struct Pause;
+
 struct DecisionInput {
   const KindDeclaration& kind;
   const Primitive& primitive;
@@ -32,6 +34,8 @@ struct DecisionInput {
   std::map<std::string, std::int64_t> held_without_claim = {};  // units of deleted claims, by "NAMESPACE/deleted"
   std::function<bool(const KnownClaim&)> may_be_served;         // not ending, and not meant for a deleted primitive
   std::function<std::int64_t(const KnownClaim&)> deadline;      // microseconds by the server's clock; 0: none
+  std::int64_t failures_in_a_row = 0;
+  const Pause* pause = nullptr;  // if there is one, `max_grants` is 0
 };
 
 /// A plugin's plan, and the claims that it refers to. Verdict::claim is an index into `claims`.

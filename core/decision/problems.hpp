@@ -20,11 +20,13 @@ struct ProblemCondition {
 };
 
 /// In the order of severity, the worst first.
-inline constexpr std::array<ProblemCondition, 6> problem_conditions{{{"Ready", "False", true},
+inline constexpr std::array<ProblemCondition, 8> problem_conditions{{{"Ready", "False", true},
                                                                      {"Stalled", "True", true},
                                                                      {holder_unreachable, "True", false},
                                                                      {controller_silent, "True", false},
                                                                      {status_stored, "False", true},
+                                                                     {paused_condition, "True", false},
+                                                                     {holders_failing, "True", false},
                                                                      {holder_asked_back, "True", false}}};
 
 struct Problem {

@@ -23,19 +23,12 @@ struct LineField {
   Value HistoryLine::* value;
 };
 
-constexpr LineField<std::string> text_fields[] = {{"kind", &HistoryLine::kind},
-                                                  {"object", &HistoryLine::object},
-                                                  {"claim", &HistoryLine::claim},
-                                                  {"uid", &HistoryLine::uid},
-                                                  {"holder", &HistoryLine::holder},
-                                                  {"pod", &HistoryLine::pod},
-                                                  {"key", &HistoryLine::key},
-                                                  {"options", &HistoryLine::options},
-                                                  {"item", &HistoryLine::item},
-                                                  {"end", &HistoryLine::end},
-                                                  {"reason", &HistoryLine::reason},
-                                                  {"detail", &HistoryLine::detail},
-                                                  {"recording", &HistoryLine::recording}};
+constexpr LineField<std::string> text_fields[] = {
+    {"kind", &HistoryLine::kind},     {"object", &HistoryLine::object},      {"claim", &HistoryLine::claim},
+    {"uid", &HistoryLine::uid},       {"holder", &HistoryLine::holder},      {"pod", &HistoryLine::pod},
+    {"key", &HistoryLine::key},       {"options", &HistoryLine::options},    {"item", &HistoryLine::item},
+    {"end", &HistoryLine::end},       {"reason", &HistoryLine::reason},      {"outcome", &HistoryLine::outcome},
+    {"detail", &HistoryLine::detail}, {"recording", &HistoryLine::recording}};
 constexpr LineField<std::int64_t> number_fields[] = {{"seq", &HistoryLine::seq},
                                                      {"units", &HistoryLine::units},
                                                      {"token", &HistoryLine::token},

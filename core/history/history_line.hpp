@@ -53,6 +53,7 @@ struct HistoryLine {
   std::optional<kube::WallTime> granted_at = {};
   std::string end = {};  // how the claim ended: end_released, end_withdrawn or its phase
   std::string reason = {};
+  std::string outcome = {};  // work_succeeded or work_failed; empty: unknown
   std::string detail = {};
   std::int64_t round = 0;
   std::int64_t lines = 0;  // only for `dropped`: the number of lost lines

@@ -1,6 +1,7 @@
 #include "core/loader/abi_adapter.hpp"
 
 #include "core/loader/sink.hpp"
+#include "core/model/pause.hpp"
 
 #include <fmt/format.h>
 #include <memory>
@@ -132,7 +133,8 @@ class CInput {
             .is_partitioned = c_bool(observation.left_out.is_partitioned),
             .padding = 0,
             .partitions = partitions_.data(),
-            .partition_count = partitions_.size()};
+            .partition_count = partitions_.size(),
+            .failures_in_a_row = observation.failures_in_a_row};
   }
 
  private:
@@ -266,13 +268,14 @@ std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, cons
 
 std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
                                                                std::string subject) {
-  return [describe = std::move(call), prefix = std::move(subject),
+  return [describe = std::move(call), prefix = std::move(subject), pauses = kind.pauses,
           buffers = std::make_shared<CInput>(kind)](const FactsInput& request) -> Result<Facts> {
     const auto input = buffers->fill(request.primitive);
     const konductor_question question{sizeof(konductor_question), c_bool(request.has_claims), &input,
                                       borrow(request.status), borrow(request.value)};
     auto facts = describe(question);
     if (!facts) return std::unexpected(prefixed(prefix + ": describe ", facts.error()));
+    if (pauses) facts->availability = with_pause(std::move(facts->availability), request.status);
     return facts;
   };
 }

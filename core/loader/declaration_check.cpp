@@ -160,6 +160,8 @@ Result<void> check_action(const KindDeclaration& kind, Action action) {
     return std::unexpected(bad_declaration("its action is for claims that are granted (KONDUCTOR_MODE_GRANTED)"));
   if (action == Action::reset && kind.since_field.empty())
     return std::unexpected(bad_declaration("its action needs the declaration `since_field`"));
+  if ((action == Action::pause || action == Action::resume) && !kind.pauses)
+    return std::unexpected(bad_declaration("its action needs the trait KONDUCTOR_PAUSES"));
   const bool evaluates = action == Action::evaluate;
   if (evaluates && kind.mode != Mode::observed)
     return std::unexpected(bad_declaration("its action is for kinds without claims (KONDUCTOR_MODE_OBSERVED)"));
@@ -310,7 +312,7 @@ Result<void> check_group(const std::string& group) {
 Result<void> check_grants(const KindDeclaration& kind) {
   constexpr std::int64_t second = 1'000'000;
   const bool uses_grant_features = !kind.identity_field.empty() || !kind.given_word.empty() || kind.use_within != 0 ||
-                                   kind.has_outcomes() || kind.always_waits || kind.limits_starts;
+                                   kind.has_outcome_field() || kind.always_waits || kind.limits_starts;
   if (uses_grant_features && kind.mode != Mode::granted)
     return std::unexpected(bad_declaration(
         "identity_field, given_word, use_within and traits are for kinds of mode KONDUCTOR_MODE_GRANTED"));
@@ -321,7 +323,9 @@ Result<void> check_grants(const KindDeclaration& kind) {
         bad_declaration("traits: KONDUCTOR_CLOSES needs use_within, and the declaration `wait` with the open phase"));
   if (kind.closes && (!kind.wait.failed_phase.empty() || !kind.wait.rounds_field.empty()))
     return std::unexpected(bad_declaration("traits: a kind with KONDUCTOR_CLOSES has no failed phase and no rounds"));
-  if (kind.consumes() && kind.has_outcomes())
+  if (kind.pauses && !kind.counts_failures)
+    return std::unexpected(bad_declaration("traits: KONDUCTOR_PAUSES needs KONDUCTOR_COUNTS_FAILURES"));
+  if (kind.consumes() && kind.has_outcome_field())
     return std::unexpected(bad_declaration("traits: consumed grants have no holder that could report"));
   if (kind.reports_unused_grants && kind.sees_first)
     return std::unexpected(

@@ -170,6 +170,8 @@ std::optional<std::uint32_t> minor_of_action(konductor_action action) {
     case KONDUCTOR_EVALUATE:
     case KONDUCTOR_STEP_DOWN: return 1;
     case KONDUCTOR_RESET: return 3;
+    case KONDUCTOR_PAUSE:
+    case KONDUCTOR_RESUME: return 7;
     default: return std::nullopt;
   }
 }
@@ -252,9 +254,9 @@ void read_group_and_traits(const konductor_kind& from, KindDeclaration& kind, Re
   kind.limits_starts = (from.traits & KONDUCTOR_LIMITS_STARTS) != 0;
   kind.closes = (from.traits & KONDUCTOR_CLOSES) != 0;
   kind.can_yield_name = (from.traits & KONDUCTOR_YIELDS_NAME) != 0;
-  // The known traits are the lowest bits, so each larger value has a bit that this host does not know.
-  if (from.traits > (KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_HEARS_UNUSED |
-                     KONDUCTOR_ORDERS_WORK | KONDUCTOR_LIMITS_STARTS | KONDUCTOR_CLOSES | KONDUCTOR_YIELDS_NAME))
+  kind.counts_failures = (from.traits & KONDUCTOR_COUNTS_FAILURES) != 0;
+  kind.pauses = (from.traits & KONDUCTOR_PAUSES) != 0;
+  if (from.traits >= 2 * std::uint64_t{KONDUCTOR_PAUSES})  // the highest bit that this host knows
     reader.fail("traits: this host does not know " + std::to_string(from.traits));
 }
 

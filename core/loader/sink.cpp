@@ -96,7 +96,7 @@ Sink::Sink(const KindDeclaration& kind) : Sink(kind.mode) {
   gives_ = !kind.given_word.empty();
   consumes_ = kind.consumes();
   holders_report_ = kind.holders_report;
-  has_outcomes_ = kind.has_outcomes();
+  records_outcomes_ = kind.records_outcomes();
   offers_amounts_ = kind.offers_amounts();
   offers_schedules_ = kind.offers_schedules();
 }
@@ -185,7 +185,7 @@ std::string Sink::take_given(konductor_str text, VerdictKind kind) {
 
 /// Checks the verdicts `finish` and `satisfied`. Returns the end of an error message if the claim cannot get one.
 std::optional<std::string> Sink::find_report_problem(const ClaimFacts& claim, VerdictKind kind) const {
-  const bool is_declared = kind == VerdictKind::finish ? has_outcomes_ : holders_report_;
+  const bool is_declared = kind == VerdictKind::finish ? records_outcomes_ : holders_report_;
   if (!is_declared) return ", but its kind does not declare KONDUCTOR_HOLDERS_REPORT";
   const bool waiting = claim.state == ClaimState::waiting;
   if (kind == VerdictKind::satisfied) {

@@ -75,7 +75,7 @@ class Sink {
   bool gives_ = false;
   bool consumes_ = false;
   bool holders_report_ = false;
-  bool has_outcomes_ = false;
+  bool records_outcomes_ = false;
   bool offers_amounts_ = false;
   bool offers_schedules_ = false;
   konductor_sink c_sink_;

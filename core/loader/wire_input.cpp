@@ -11,7 +11,7 @@ namespace {
 
 // Each transfer_ function writes a struct if `Wire` is a WireWriter, and reads the struct if it is a WireReader. These
 // assertions fail if the ABI appends a member, which must then be added to the transfer_ function.
-static_assert(offsetof(konductor_input, partition_count) + sizeof(std::size_t) == sizeof(konductor_input));
+static_assert(offsetof(konductor_input, failures_in_a_row) + sizeof(std::int64_t) == sizeof(konductor_input));
 static_assert(offsetof(konductor_claim, reserved) + sizeof(std::int32_t) == sizeof(konductor_claim));
 static_assert(offsetof(konductor_observed, changes_at) + sizeof(std::int64_t) == sizeof(konductor_observed));
 
@@ -30,6 +30,7 @@ void transfer_primitive(Wire& wire, Struct& input) {
   wire.number(input.left_out_waiting);
   wire.number(input.left_out_from);
   wire.number(input.is_partitioned);
+  wire.number(input.failures_in_a_row);
 }
 
 template <class Wire, class Struct>

@@ -6,6 +6,7 @@ konductor_library(core_manifests
     crd.cpp
     deletion_hints.cpp
     guards.cpp
+    failure_fields.cpp
     host_fields.cpp
     ledger_schema.cpp
     namespace_fields.cpp
@@ -23,6 +24,7 @@ konductor_library(core_manifests
     crd.hpp
     deletion_hints.hpp
     guards.hpp
+    failure_fields.hpp
     host_fields.hpp
     ledger_schema.hpp
     namespace_fields.hpp

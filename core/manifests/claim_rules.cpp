@@ -98,12 +98,13 @@ void add_outcome_rules(std::vector<PlacedRule>& rules) {
                    "!has(self.spec.outcome) || has(oldSelf.spec.outcome) || (has(oldSelf.status) && "
                    "has(oldSelf.status.phase) && oldSelf.status.phase in ['Granted', 'Revoking'])",
                    held_message});
-  rules.push_back({"status.phase", "self == oldSelf || oldSelf != 'Finished'",
-                   "the phase Finished is final; delete this claim and create a new one"});
 }
 
 void add_trait_rules(std::vector<PlacedRule>& rules, const KindDeclaration& kind) {
-  if (kind.has_outcomes()) add_outcome_rules(rules);
+  if (kind.has_outcome_field()) add_outcome_rules(rules);
+  if (kind.records_outcomes())
+    rules.push_back({"status.phase", "self == oldSelf || oldSelf != 'Finished'",
+                     "the phase Finished is final; delete this claim and create a new one"});
   if (!kind.given_word.empty()) add_write_once_rules(rules, "given", "granted");
   if (kind.identity_field.empty()) return;
   const std::string path = "spec." + kind.identity_field;

@@ -44,7 +44,7 @@ json check_of_held_claim(const KindDeclaration& kind) {
       "(dyn(oldObject).?spec.?lifetime.orValue('') != '{}' && dyn(oldObject).?spec.?pod.?uid.orValue('') in ['', {}])",
       to_string(ClaimLifetime::until_released), pod_uid_of_request);
   // A holder sets spec.outcome when its work is over, so there is no work left to stop.
-  const char* const has_reported_or = kind.has_outcomes() ? "has(dyn(oldObject).spec.outcome) || " : "";
+  const char* const has_reported_or = kind.has_outcome_field() ? "has(dyn(oldObject).spec.outcome) || " : "";
   // The API server warns if the expression is false, so each alternative is a case that needs no warning.
   return {
       {"expression", fmt::format("request.resource.resource != {} || "

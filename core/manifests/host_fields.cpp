@@ -1,5 +1,6 @@
 #include "core/manifests/host_fields.hpp"
 
+#include "core/manifests/failure_fields.hpp"
 #include "core/manifests/ledger_schema.hpp"
 #include "core/manifests/namespace_fields.hpp"
 #include "core/manifests/schema_parts.hpp"
@@ -155,6 +156,12 @@ json outcome(const KindDeclaration& kind) {
       "point. The operator records the outcome, and then sets the claim's phase to Finished.",
       /*max_length=*/16);
   if (kind.holders_report) schema["enum"] = json::array({"Failed", "Succeeded"});
+  if (kind.host_takes_outcomes()) {
+    schema["description"] =
+        "outcome reports the result of the holder's work, and releases the claim. The holder sets it once. The "
+        "operator counts a failure, and then deletes the claim. Work that was cancelled has the outcome Unknown.";
+    schema["enum"] = json::array({"Failed", "Succeeded", "Unknown"});
+  }
   if (kind.reports_unused_grants) schema["enum"].push_back("Unused");
   return schema;
 }
@@ -235,6 +242,7 @@ json primitive_spec_properties(const KindDeclaration& kind) {
   properties["ttl"] =
       ttl("ttl is how long a claim lasts without a renewal, as a duration from 1s to 8760h. If you set it, a claim can "
           "request only this ttl or a shorter one. Default: claims last 10m, and can request a longer ttl.");
+  if (kind.pauses) properties.update(pause_fields());
   if (kind.offers_fairness()) {
     auto fairness = text(
         "fairness set to Namespace makes the namespaces share the primitive. Among claims of the same priority, the "
@@ -284,6 +292,7 @@ json primitive_status_properties(const KindDeclaration& kind) {
     properties["ledger"] = ledger_schema(kind);
     properties["holders"] = holders(kind);
   }
+  if (kind.counts_failures) properties["failures"] = failures_schema();
   return properties;
 }
 
@@ -308,7 +317,7 @@ json claim_spec_properties(const KindDeclaration& kind) {
                            kind.names.kind)
                    .c_str());
   if (!kind.own_successor) properties["successor"] = successor();
-  if (kind.has_outcomes()) properties["outcome"] = outcome(kind);
+  if (kind.has_outcome_field()) properties["outcome"] = outcome(kind);
   if (kind.offers_lifetime())
     properties["lifetime"] = claim_lifetime(
         fmt::format("lifetime says how long the claim lasts. With Pod, the claim is held until its Pod finishes or is "
@@ -335,7 +344,7 @@ json claim_status_properties(const KindDeclaration& kind) {
       "final.",
       /*max_length=*/16);
   phase["enum"] = {"Pending", "Granted", "Denied", "Expired", "Revoking", "Revoked"};
-  if (kind.has_outcomes()) {
+  if (kind.records_outcomes()) {
     phase["enum"].push_back("Finished");
     phase["description"] = phase["description"].get<std::string>() +
                            " Finished is also final, and means that the operator has recorded the outcome.";
@@ -360,6 +369,13 @@ json claim_status_properties(const KindDeclaration& kind) {
       {"outcome", text("outcome is reserved. Nothing writes it.", /*max_length=*/256)},
       {"conditions", conditions()}};
   if (!kind.given_word.empty()) properties["given"] = given_schema(kind);
+  if (kind.host_takes_outcomes())
+    properties["takesOutcome"] = {
+        {"type", "boolean"},
+        {"description",
+         "takesOutcome is true if the claim had the annotation sync.konductor.io/reports-outcome when it was granted. "
+         "The deletion of such a claim means that its work has succeeded, so its holder reports any other end in "
+         "spec.outcome."}};
   if (kind.offers_amounts()) {
     properties["retryAfterSeconds"] = int64(
         "retryAfterSeconds is the number of seconds after the denial of this claim until a new claim could be granted. "

@@ -1,5 +1,6 @@
 #include "core/manifests/ledger_schema.hpp"
 
+#include "core/manifests/failure_fields.hpp"
 #include "core/manifests/schema_parts.hpp"
 
 #include <nlohmann/json.hpp>
@@ -73,6 +74,7 @@ json ledger_schema(const KindDeclaration& kind) {
            "pending lists the grants that are recorded, and that their claims may not show yet.", /*max_items=*/1000,
            schema::object("One recorded grant.", std::move(entry), {"claim", "uid", "units", "token", "rv"}))}};
   if (kind.offers_namespaces()) properties.update(across_namespaces());
+  if (kind.counts_failures) properties["counted"] = counted_failures_schema();
   if (kind.offers_fairness()) properties["served"] = served_namespaces();
   return schema::object(
       "ledger is the operator's record of its grants. It ensures that the limit is not exceeded after the operator "

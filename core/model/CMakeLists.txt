@@ -8,11 +8,13 @@ konductor_library(core_model
     command_roles.cpp
     confirmation.cpp
     event_write.cpp
+    failures.cpp
     identity.cpp
     intent.cpp
     ledger.cpp
     namespace_view.cpp
     participant.cpp
+    pause.cpp
     plugin_origin.cpp
     primitive.cpp
     primitive_status.cpp
@@ -23,6 +25,7 @@ konductor_library(core_model
     tokens.cpp
     upkeep.cpp
     wait_verdict.cpp
+    work_result.cpp
   HEADERS
     allowed_namespaces.hpp
     apply_manifests.hpp
@@ -36,12 +39,14 @@ konductor_library(core_model
     confirmation.hpp
     event_write.hpp
     facts.hpp
+    failures.hpp
     identity.hpp
     intent.hpp
     kind.hpp
     ledger.hpp
     namespace_view.hpp
     participant.hpp
+    pause.hpp
     plugin_origin.hpp
     plan.hpp
     primitive.hpp
@@ -57,5 +62,6 @@ konductor_library(core_model
     upkeep.hpp
     user_annotation.hpp
     wait_verdict.hpp
+    work_result.hpp
   LINK konductor::kube_client
   LINK_PRIVATE nlohmann_json::nlohmann_json)

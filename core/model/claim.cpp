@@ -1,7 +1,9 @@
 #include "core/model/claim.hpp"
 
 #include "core/model/confirmation.hpp"
+#include "core/model/pause.hpp"
 #include "core/model/reasons.hpp"
+#include "core/model/work_result.hpp"
 #include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
@@ -108,7 +110,9 @@ void read_spec(const json& object, const KindDeclaration& kind, Claim& claim) {
       !kind.consumes() && kube::annotation_at(object, confirms_annotation) == confirms_value(claim.spec.renew_time);
   if (kind.offers_lifetime()) claim.spec.lifetime = parse_claim_lifetime(kube::text_at(object, "spec.lifetime"));
   if (!kind.own_successor) claim.spec.successor = kube::text_at(object, "spec.successor");
-  if (kind.has_outcomes()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
+  if (kind.has_outcome_field()) claim.spec.outcome = kube::text_at(object, "spec.outcome");
+  claim.spec.reports_outcome =
+      kind.host_takes_outcomes() && kube::annotation_at(object, reports_outcome_annotation) == "true";
 }
 
 void read_place(const json& object, Claim& claim) {
@@ -180,6 +184,7 @@ void read_status(const json& object, const KindDeclaration& kind, Claim& claim) 
     claim.status.granted_time = time->time_since_epoch().count();
   claim.status.bound_uid = kube::text_at(object, "status.primitiveUID");
   if (!kind.given_word.empty()) claim.status.given = kube::text_at(object, "status.given");
+  if (kind.host_takes_outcomes()) claim.status.takes_outcome = kube::boolean_at(object, "status.takesOutcome") == true;
   if (kind.offers_amounts()) {
     claim.status.retry_after_s = kube::integer_at(object, "status.retryAfterSeconds").value_or(0);
     claim.status.remainder = kube::integer_at(object, "status.remainder").value_or(0);
@@ -190,7 +195,7 @@ void read_status(const json& object, const KindDeclaration& kind, Claim& claim) 
   claim.status.reason = kube::text_at(*granted, "reason");
   const std::string& message = kube::text_at(*granted, "message");
   claim.status.has_default_message = message == default_wait_message;
-  if (claim.status.reason == exceeds_limit) claim.status.excess = message;
+  if (has_changing_message(claim.status.reason)) claim.status.message = message;
   claim.status.is_reserved =
       kind.consumes() && claim.status.phase == Phase::pending && claim.status.reason == units_reserved;
 }
@@ -259,6 +264,10 @@ std::string_view identity_of(const Claim& claim, const KindDeclaration& kind) {
   // `spec.fields` has the order of `claim_fields`. If the field was not found, the index is past the end.
   const auto index = static_cast<std::size_t>(field - kind.claim_fields.begin());
   return index < claim.spec.fields.size() ? claim.spec.fields[index].text : std::string_view{};
+}
+
+bool has_changing_message(std::string_view reason) noexcept {
+  return reason == exceeds_limit || is_pause_reason(reason);
 }
 
 bool is_only_queued(const Claim& claim) noexcept {

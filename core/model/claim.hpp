@@ -22,6 +22,7 @@ enum class Phase { pending, granted, revoking, denied, expired, revoked, finishe
 /// The values of a claim's spec.outcome.
 inline constexpr const char* work_succeeded = "Succeeded";
 inline constexpr const char* work_failed = "Failed";
+inline constexpr const char* work_unknown = "Unknown";
 inline constexpr const char* grant_unused = "Unused";
 
 /// A claim's status.primitiveUID *binds* it: only the primitive with that UID may grant it. This value matches no UID.
@@ -70,10 +71,11 @@ struct Claim {
     Intent intent = Intent::acquire;
     std::int64_t head_start = 0;  // how long before `requested_at` the waiting_since_annotation lies
     bool is_after_opening = false;
-    bool is_overtaken = false;    // newer work with the same key has started
-    bool is_irrevocable = false;  // its work cannot be stopped
-    bool is_late = false;         // it was created after its primitive opened
-    bool confirms = false;        // the promise of the confirms_annotation applies
+    bool is_overtaken = false;     // newer work with the same key has started
+    bool is_irrevocable = false;   // its work cannot be stopped
+    bool is_late = false;          // it was created after its primitive opened
+    bool confirms = false;         // the promise of the confirms_annotation applies
+    bool reports_outcome = false;  // the promise of the reports_outcome_annotation
     WorkAge work;
   };
   struct Status {
@@ -91,13 +93,14 @@ struct Claim {
     std::int64_t granted_time = 0;   // granted_at, parsed; 0 if the claim does not hold
     std::string reason;              // reason of its condition Granted
     std::string given;               // status.given: the value that the grant carries
-    std::string excess;              // message of its condition Granted; only set for the reason exceeds_limit
+    std::string message;             // of its condition Granted; only set if has_changing_message()
     std::string participant_reason;  // reason of its condition Participant; empty: it has no such condition
     std::string conditions;          // only in Mode::counted: status.conditions as JSON, or empty
     std::string served;              // status of its condition Served (the wait is over); empty: absent
     std::int64_t retry_after_s = 0;  // status.retryAfterSeconds; 0: not given
     std::int64_t remainder = 0;      // status.remainder: reported units that the grant has not counted
     std::optional<Schedule> schedule;
+    bool takes_outcome = false;  // status.takesOutcome: the operator has accepted the promise `reports_outcome`
   };
 
   Metadata metadata;
@@ -138,6 +141,9 @@ Result<Claim> parse_claim(const nlohmann::json& object, const KindDeclaration& k
 
 /// Returns whether the claim was denied or revoked in favour of a newer claim.
 [[nodiscard]] bool is_superseded(const Claim& claim) noexcept;
+
+/// Returns whether the message of a waiting claim can change while its reason stays.
+[[nodiscard]] bool has_changing_message(std::string_view reason) noexcept;
 
 /// Returns whether a waiting claim has only the generic reason: it waits in the queue.
 [[nodiscard]] bool is_only_queued(const Claim& claim) noexcept;

@@ -71,6 +71,7 @@ kube::Request publish_grant(const KindDeclaration& kind, const Claim& claim, con
                  {"conditions", conditions_of(kind, Phase::granted, granted_reason, message, server_now)}};
   // An absent status.lifetime means TTL.
   if (term.lifetime != ClaimLifetime::ttl) status["lifetime"] = to_string(term.lifetime);
+  if (claim.spec.reports_outcome) status["takesOutcome"] = true;
   if (grant.schedule) status["schedule"] = to_json(*grant.schedule);
   if (!grant.given.empty()) status["given"] = grant.given;
   if (!grant.at.empty()) status["grantedAt"] = grant.at;  // a consumed grant counts from its decision

@@ -28,7 +28,9 @@ enum class Action {
   evaluate,
   join,
   step_down,
-  reset
+  reset,
+  pause,
+  resume
 };
 
 /// Returns whether the flags of a command with this action are fields of the primitive's spec, and not of a claim's.

@@ -153,7 +153,9 @@ struct KindDeclaration {
   /// The primitive can close again after it has opened, and grants only in its open phase. While it is closed, work
   /// that needs it holds and requests nothing else.
   bool closes = false;
-  bool can_yield_name = false;  // the kind gets `yields_name` if any kind of another group has its singular
+  bool can_yield_name = false;   // the kind gets `yields_name` if any kind of another group has its singular
+  bool counts_failures = false;  // the host counts the holders that fail in a row: see Failures
+  bool pauses = false;           // its primitives can have a Pause
   /// The host adds some fields to all CRDs. An own_* flag is true if the plugin declares a field of that name itself.
   /// The field is then the plugin's, and the host ignores it.
   bool own_priority = false;         // spec.priority of the primitive
@@ -194,8 +196,12 @@ struct KindDeclaration {
     };
     return offers_amounts() && std::ranges::any_of(claim_fields, is_up_to);
   }
+  /// Returns whether the plugin records outcomes, and its claims can become Finished.
+  [[nodiscard]] bool records_outcomes() const { return holders_report || reports_unused_grants; }
+  /// Returns whether only the host reads how a holder's work has ended, and then deletes the claim.
+  [[nodiscard]] bool host_takes_outcomes() const { return counts_failures && !holders_report; }
   /// Returns whether claims have spec.outcome.
-  [[nodiscard]] bool has_outcomes() const { return holders_report || reports_unused_grants; }
+  [[nodiscard]] bool has_outcome_field() const { return records_outcomes() || counts_failures; }
   /// Returns the unambiguous name, such as "widget.example.com".
   [[nodiscard]] std::string full_name() const { return names.singular + "." + group; }
   /// Returns the shortest unambiguous name of this kind, as commands and labels of Jobs use it.

@@ -53,6 +53,17 @@ Resolution resolution_of(const PendingGrant& entry, const LedgerView& view) {
   return {view.rv != 0 && recorded_rv != 0 && view.rv >= recorded_rv, {}};
 }
 
+/// An entry may go once no cache that has reached `seen` shows its claim as a holder. Otherwise a new leader with a
+/// lagging cache would count the failure again.
+Resolution resolution_of(const CountedFailure& entry, const Ledger& ledger, const LedgerView& view) {
+  const Claim* claim = view.find(entry.claim);
+  if (claim != nullptr && claim->metadata.uid == entry.uid)
+    return {is_terminal(claim->status.phase), claim->metadata.resource_version};
+  // `seen` is at least the claim's version when it was counted, so a cache that is this new has had the claim.
+  const bool is_deleted = view.rv != 0 && view.rv >= number_of(ledger.seen) && !view.has_tombstone(entry.uid);
+  return {is_deleted, std::to_string(view.rv)};
+}
+
 /// Reads the ledger's field `list`, whose items have a "namespace" and a positive number in the field `value`. Returns
 /// false if the list is malformed.
 bool read_by_namespace(const json& ledger, const char* list, const char* value,
@@ -93,6 +104,9 @@ Result<std::optional<Ledger>> parse_ledger(const json& object) {
     return std::unexpected(unreadable("heldElsewhere is malformed"));
   if (!read_by_namespace(*found, "served", "token", ledger.served))
     return std::unexpected(unreadable("served is malformed"));
+  if (const json* counted = kube::find_field(*found, "counted"))
+    for (const auto& item : *counted)
+      ledger.counted.push_back({kube::text_at(item, "claim"), kube::text_at(item, "uid")});
   const json* pending = kube::find_path(*found, "pending");
   if (pending == nullptr) return std::optional<Ledger>{std::move(ledger)};
   if (!pending->is_array()) return std::unexpected(unreadable("pending is not a list"));
@@ -116,6 +130,7 @@ json to_json(const Ledger& ledger) {
   }
   json written = {{"lastToken", ledger.last_token}, {"seen", ledger.seen}, {"pending", std::move(pending)}};
   if (!ledger.served.empty()) written["served"] = list_by_namespace(ledger.served, "token");
+  for (const auto& [claim, uid] : ledger.counted) written["counted"].push_back({{"claim", claim}, {"uid", uid}});
   // The flag never goes back to false, and `held_elsewhere` is empty until the flag is set.
   if (!ledger.across_namespaces) return written;
   written["acrossNamespaces"] = true;
@@ -139,16 +154,18 @@ json to_json(const Ledger& ledger) {
 /// becomes 125, while B and C stay. C is removed only if the cache still lacks it at version 140.
 Ledger resolved(const Ledger& ledger, const LedgerView& view) {
   Ledger remaining = ledger;
-  remaining.pending.clear();
-  for (const auto& entry : ledger.pending) {
-    const auto resolution = resolution_of(entry, view);
-    if (!resolution.is_resolved) {
-      remaining.pending.push_back(entry);
-    } else if (number_of(resolution.min_seen) > number_of(remaining.seen)) {
-      remaining.seen = resolution.min_seen;
-    }
-  }
+  const auto drops = [&remaining](const Resolution& resolution) {
+    if (resolution.is_resolved) require_version(remaining, resolution.min_seen);
+    return resolution.is_resolved;
+  };
+  std::erase_if(remaining.pending, [&](const PendingGrant& entry) { return drops(resolution_of(entry, view)); });
+  std::erase_if(remaining.counted,
+                [&](const CountedFailure& entry) { return drops(resolution_of(entry, ledger, view)); });
   return remaining;
+}
+
+void require_version(Ledger& ledger, const std::string& resource_version) {
+  if (number_of(resource_version) > number_of(ledger.seen)) ledger.seen = resource_version;
 }
 
 bool covers(std::uint64_t view_rv, const Ledger& ledger, const std::optional<Ledger>& own) {

@@ -29,6 +29,13 @@ struct PendingGrant {
   bool operator==(const PendingGrant&) const = default;
 };
 
+/// A claim whose failure is counted in status.failures, and that a cache may still show as a holder.
+struct CountedFailure {
+  std::string claim;  // "namespace/name"
+  std::string uid;
+  bool operator==(const CountedFailure&) const = default;
+};
+
 /// status.ledger of a primitive: a write-ahead log of grants (docs/internals/grant-protocol.md).
 struct Ledger {
   std::int64_t last_token = 0;
@@ -39,6 +46,7 @@ struct Ledger {
   /// The units that Pods of other namespaces held when the ledger was written, by namespace.
   std::map<std::string, std::int64_t> held_elsewhere = {};
   std::map<std::string, std::int64_t> served = {};  // newest token by namespace; only with spec.fairness
+  std::vector<CountedFailure> counted = {};
   bool operator==(const Ledger&) const = default;
 };
 
@@ -50,11 +58,17 @@ nlohmann::json to_json(const Ledger& ledger);
 struct LedgerView {
   std::uint64_t rv = 0;  // the cache is complete up to this resourceVersion; 0: unknown
   std::function<const Claim*(const std::string& key)> find;
+  /// Returns whether the cache has dropped the claim with this UID because of a response, which `rv` does not include.
+  std::function<bool(const std::string& uid)> has_tombstone = {};
 };
 
 /// Returns the ledger without the pending grants that are resolved: the claim shows the grant, has ended, or is
-/// provably deleted or replaced. Raises `seen` to the newest resourceVersion of the claims that show such a grant.
+/// provably deleted or replaced. Raises `seen` to the newest resourceVersion of the claims that show such a grant. It
+/// likewise drops the counted failures whose claims have ended or were deleted.
 Ledger resolved(const Ledger& ledger, const LedgerView& view);
+
+/// Raises `seen`, so that no decision is made with a cache that is older than this resourceVersion.
+void require_version(Ledger& ledger, const std::string& resource_version);
 
 /// Returns whether a cache of claims that is complete up to `view_rv` is new enough to decide with: it has reached
 /// `seen`, or this process wrote the ledger and so has cached its grants. `own` is the ledger that it last wrote.

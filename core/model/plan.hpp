@@ -128,6 +128,7 @@ struct Observation {
   std::span<const ObservedObject> observed;
   std::int64_t created = 0;
   LeftOut left_out = {};
+  std::int64_t failures_in_a_row = 0;
 };
 
 struct FactsInput {

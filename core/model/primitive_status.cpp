@@ -183,6 +183,11 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
   if (!wanted.selector.empty()) desired["selector"] = wanted.selector;
   if (wanted.not_ready) desired[not_ready_field] = wanted.not_ready->empty() ? json() : json(*wanted.not_ready);
   if (wanted.with_holders) desired["holders"] = lines_of(wanted.holders, list_or_empty(current, "holders"), server_now);
+  if (wanted.failures) {
+    const json failures = to_json(*wanted.failures);
+    const json& stored = object_or_empty(kube::find_field(current, "failures"));
+    desired["failures"] = failures.is_null() ? failures : replacement(stored, failures);
+  }
   for (const auto& [key, value] : desired.items()) {
     const auto stored = current.find(key);
     const bool is_stored = stored != current.end();
@@ -197,7 +202,11 @@ StatusDifference difference(const Primitive& primitive, const ShownStatus& wante
 kube::Request record(const KindDeclaration& kind, const Primitive& primitive, const Ledger* ledger,
                      const NewState* state, const StatusDifference& shown) {
   json status = *shown.status;
-  if (ledger != nullptr) status["ledger"] = to_json(*ledger);
+  if (ledger != nullptr) {
+    status["ledger"] = to_json(*ledger);
+    if (ledger->counted.empty() && primitive.ledger && !primitive.ledger->counted.empty())
+      status["ledger"]["counted"] = nullptr;
+  }
   if (state != nullptr) {
     const json wanted = json::parse(state->json, nullptr, /*allow_exceptions=*/false);
     status["stateTime"] = kube::to_rfc3339_micro(state->time);

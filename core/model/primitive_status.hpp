@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/failures.hpp"
 #include "core/model/kind.hpp"
 #include "core/model/plan.hpp"
 #include "core/model/primitive.hpp"
@@ -34,6 +35,7 @@ struct ShownStatus {
   std::string selector;                  // for the scale subresource; empty: none
   std::optional<std::string> not_ready;  // status.notReady; empty: remove it; nullopt: leave it unchanged
   std::vector<PlanEvent> events;         // events of the plan, written after the change that they report
+  std::optional<Failures> failures;      // nullopt: leave status.failures unchanged
 };
 
 /// A plugin's status that the API server refused, normally because it does not fit the schema of the CRD.

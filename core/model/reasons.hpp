@@ -221,6 +221,26 @@ inline constexpr const char* renewed_reason = "Renewed";
 inline constexpr const char* holder_expired = "HolderExpired";
 inline constexpr const char* pod_still_running_reason = "PodStillRunning";
 
+/// Warning: The last three or more holders [have failed](docs/failures.md), or the last holder of a Once has failed.
+/// The message names them. The condition ends with the next success, or with `resume`.
+inline constexpr const char* holders_failing = "HoldersFailing";
+inline constexpr const char* failed_in_a_row_reason = "FailedInARow";
+
+/// Warning: The primitive [is paused](docs/failures.md), and grants nothing until somebody resumes it.
+inline constexpr const char* paused_condition = "Paused";
+
+/// Waiting claim: Somebody has [paused the primitive](docs/failures.md#pause-by-hand). The message says since when, and
+/// has that person's note.
+inline constexpr const char* paused_by_user = "PausedByUser";
+
+/// Waiting claim: As many holders in a row have failed as [`pauseAfterFailures`](docs/failures.md#pause-after-failures)
+/// says. Fix the cause, and then resume the primitive.
+inline constexpr const char* paused_after_failures = "PausedAfterFailures";
+
+/// Normal: the conditions HoldersFailing and Paused are False.
+inline constexpr const char* not_failing_reason = "NotFailing";
+inline constexpr const char* resumed_reason = "Resumed";
+
 /// Normal: the condition HolderExpired is False.
 inline constexpr const char* no_such_pod_reason = "NoSuchPod";
 

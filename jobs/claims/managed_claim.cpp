@@ -1,5 +1,6 @@
 #include "jobs/claims/managed_claim.hpp"
 
+#include "core/model/work_result.hpp"
 #include "jobs/claims/claim_fields.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/imposed.hpp"
@@ -290,6 +291,8 @@ kube::Request create_claim(const Workload& workload, const Requirement& requirem
   json& annotations = object["metadata"]["annotations"];
   if (requirement.is_overtaken) annotations[core::overtaken_annotation] = "true";
   if (place.waiting_since) annotations[core::waiting_since_annotation] = kube::to_rfc3339_micro(*place.waiting_since);
+  // The operator reads the result of a Pod from the Pod itself.
+  if (kind.host_takes_outcomes() && !workload.type->is_pod()) annotations[core::reports_outcome_annotation] = "true";
   if (place.is_after_opening) annotations[core::after_opening_annotation] = "true";
   // The owner ties the claim to this UID. Otherwise it could count for a deleted primitive that had the same name.
   if (kind.claim_owner == core::ClaimOwner::primitive && requirement.primitive_uid)

@@ -1,5 +1,6 @@
 #include "jobs/controller/next_step.hpp"
 
+#include "core/model/work_result.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/controller/running_pod.hpp"
 
@@ -26,14 +27,26 @@ bool was_ended_while_waiting(const Workload& workload) {
 }
 
 /// `workload` is null if its end was not seen.
+core::WorkResult result_of(const ManagedClaim& claim, const Workload* workload) {
+  if (workload == nullptr || !workload->finished) return core::WorkResult::unknown;
+  if (!was_started_with(*workload, claim) || was_ended_while_waiting(*workload)) return core::WorkResult::unknown;
+  if (workload->succeeded) return core::WorkResult::succeeded;
+  const bool was_stopped = workload->is_cancelled || workload->end_reason == core::superseded;
+  return was_stopped ? core::WorkResult::unknown : core::WorkResult::failed;
+}
+
+/// Returns null if the claim is deleted without a report.
 const char* outcome_for(const ManagedClaim& claim, const Workload* workload) {
-  if (claim.kind->reports_unused_grants && claim.holds() && workload != nullptr && was_unused(claim, *workload))
+  if (!claim.holds()) return nullptr;
+  if (claim.kind->reports_unused_grants && workload != nullptr && was_unused(claim, *workload))
     return core::grant_unused;
-  if (!claim.kind->holders_report || !claim.holds()) return nullptr;
-  if (workload == nullptr || !workload->finished) return nullptr;
-  const bool has_worked = was_started_with(*workload, claim) && !was_ended_while_waiting(*workload);
-  if (!has_worked) return nullptr;
-  return workload->succeeded ? core::work_succeeded : core::work_failed;
+  return core::outcome_to_report(*claim.kind, claim.claim.status.takes_outcome, result_of(claim, workload));
+}
+
+/// The operator reads the result of a Pod that has ended, and then ends the claim. A deletion would lose that result.
+bool awaits_result_of_pod(const ManagedClaim& claim, const Workload* workload) {
+  return claim.type->is_pod() && claim.kind->counts_failures && claim.claim.status.phase == core::Phase::granted &&
+         (workload == nullptr || workload->finished);
 }
 
 bool may_run_again(const Workload* workload) {
@@ -57,7 +70,7 @@ Step next_step(const Workload* workload, const Claims& claims, const Requirement
   // The workload is over or suspended. First release the claims of its last run.
   const Workload* last_state = workload == nullptr ? context.deleted : workload;
   for (const auto& claim : claims) {
-    if (claim.claim.awaits_record()) continue;
+    if (claim.claim.awaits_record() || awaits_result_of_pod(claim, workload)) continue;
     // A waiting workload keeps the claims with which it waits for its next run.
     if (!is_over && !was_started_with(*workload, claim)) continue;
     // The claim may be for the next run, which this view does not show yet. drop_claim() is safe in that case too.

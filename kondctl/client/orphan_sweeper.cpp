@@ -3,6 +3,7 @@
 // network namespace but another socket, and deletes those of this container whose socket is free.
 #include "kondctl/client/orphan_sweeper.hpp"
 
+#include "core/model/claim_writes.hpp"
 #include "kondctl/os/name_lock.hpp"
 #include "kondctl/protocol/create/orphans.hpp"
 #include "kube/os/background.hpp"
@@ -90,6 +91,12 @@ boost::asio::awaitable<Result<std::size_t>> OrphanSweeper::delete_all(const Clai
   if (!list) co_return std::unexpected(list.error());
   const std::vector<core::Claim> orphans = orphans_in(*list, request, can_bind_process_socket);
   for (const core::Claim& orphan : orphans) {
+    // The deletion alone would mean a success. If the report fails, that is still better than a claim that stays.
+    if (orphan.status.takes_outcome) {
+      const kube::Preconditions seen{orphan.metadata.uid, orphan.metadata.resource_version};
+      const kube::Request report = core::report_outcome(*request.kind, orphan.metadata.name, seen, core::work_unknown);
+      std::ignore = co_await client_.send(report, sweep_request_timeout);
+    }
     const kube::Request deletion =
         kube::delete_object(request.kind->claim_resource(), orphan.metadata.name, {orphan.metadata.uid, {}});
     const auto response = co_await client_.send(deletion, sweep_request_timeout);

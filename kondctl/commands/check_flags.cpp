@@ -31,7 +31,7 @@ Result<kube::NamespacedName> parse_account(std::string_view argument) {
 }  // namespace
 
 const core::CommandDeclaration* command_to_try(const core::KindDeclaration& kind) {
-  if (kind.mode != core::Mode::granted || kind.consumes() || kind.has_outcomes()) return nullptr;
+  if (kind.mode != core::Mode::granted || kind.consumes() || kind.records_outcomes()) return nullptr;
   for (const auto action : {core::Action::run, core::Action::acquire, core::Action::hold})
     if (const auto* command = command_for(kind, action)) return command;
   return nullptr;

@@ -55,6 +55,12 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
     add_host_flag(app, "to", "CLAIM",
                   "The successor: the name of a waiting claim, or of a holder that has one waiting claim")
         ->required();
+  if (leaf.action == Action::pause) {
+    add_host_flag(app, "note", "TEXT", "Tell the waiting workloads why they wait; at most 256 bytes");
+    app.add_flag("--wait", raw_.wait, "Also wait until the last holder has left");
+    add_host_flag(app, "timeout", "DURATION",
+                  "Give up after this time, with exit code 124. With --wait, the pause stays in place");
+  }
   if (leaf.action == Action::join) add_join_flags(app, *leaf.kind);
   const bool waits = leaf.action == Action::wait_for_phase || leaf.action == Action::evaluate;
   if (waits) add_host_flag(app, "timeout", "DURATION", timeout_help);
@@ -212,6 +218,9 @@ void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration*
   app.add_flag("--stdio", raw_.stdio,
                "For programs: print a JSON line for each event, and release the claim when standard input or the "
                "parent process ends");
+  if (!declares(command, "outcome"))
+    app.add_flag("--outcome", raw_.outcome,
+                 "With --stdio: the parent ends its work with the line succeeded or failed, so that failures count");
   add_host_flag(app, "parent-pid", "PID", "With --stdio: exit with 2 unless this process is the parent of kondctl");
   add_host_flag(app, "signal-parent", "SIGNAL",
                 "With --parent-pid: send this signal, such as KILL, if the parent's work outlasts the claim");

@@ -354,6 +354,8 @@ bool has_action(Action action) noexcept {
     case Action::create:
     case Action::set:
     case Action::reset:
+    case Action::pause:
+    case Action::resume:
     case Action::delete_: return true;
     default: return false;
   }

@@ -50,6 +50,7 @@ struct RawCommandLine {
   bool keep = false;
   bool single_child = false;
   bool stdio = false;
+  bool outcome = false;
   bool waiting = false;
   bool once = false;
   bool summary = false;

@@ -40,11 +40,12 @@ struct HoldingOptions {
   bool single_child = false;                     // only the command's first process gets signals
   std::string ready_file;
   std::string probe_address;
-  bool keep = false;          // do not release the claim at the end
-  bool stdio = false;         // --stdio: the claim is held for the parent process
-  bool is_served = false;     // the command is one call of `kondctl serve`
-  std::optional<int> parent;  // --parent-pid
-  int parent_signal = 0;      // sent to the parent if its work outlasts the claim; 0: none
+  bool keep = false;           // do not release the claim at the end
+  bool stdio = false;          // --stdio: the claim is held for the parent process
+  bool knows_outcome = false;  // the release says how the work has ended
+  bool is_served = false;      // the command is one call of `kondctl serve`
+  std::optional<int> parent;   // --parent-pid
+  int parent_signal = 0;       // sent to the parent if its work outlasts the claim; 0: none
 };
 
 /// The built-in flags of actions that create or end claims. They are the same for every kind.

@@ -80,7 +80,9 @@ Result<void> take_parent_pid(const RawCommandLine& raw, std::optional<int>& pare
 Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options) {
   const auto invalid = [](const char* text) { return Error{Errc::bad_config, text}; };
   options.stdio = raw.stdio;
+  options.knows_outcome = raw.outcome || (raw.action == core::Action::run && !raw.keep);
   if (!options.stdio) {
+    if (raw.outcome) return std::unexpected(invalid("--outcome needs --stdio"));
     if (!raw.has("parent-pid") && !raw.has("signal-parent")) return {};
     return std::unexpected(invalid("--parent-pid and --signal-parent need --stdio"));
   }

@@ -32,6 +32,9 @@ ExitCode create(Session& session);
 ExitCode print_manifest(const ActionOptions& options, const GlobalOptions& global, Console& console);
 ExitCode set(Session& session);
 ExitCode reset(Session& session);
+/// Implement `pause` and `resume`.
+ExitCode pause_grants(Session& session);
+ExitCode resume_grants(Session& session);
 /// Implements `delete`.
 ExitCode remove(Session& session);
 

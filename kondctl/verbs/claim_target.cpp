@@ -185,6 +185,7 @@ ClaimRequest claim_request_for(const ActionOptions& options, const ClaimTarget& 
   request.counts_once = !request.starts_work && spent_units_flag(*options.kind, *options.command) != nullptr;
   request.keeps_denied_claim = !options.claim.holding.stdio;  // a program may try in a loop, each time with a new claim
   request.may_truncate = options.claim.retry_after.has_value();
+  request.reports_outcome = options.kind->host_takes_outcomes() && options.claim.holding.knows_outcome;
   request.fields = options.fields;
   request.enclosing = parse_enclosing(kube::system_environment().variable(enclosing_variable).value_or(""));
   request.callers = parse_enclosing(kube::system_environment().variable(callers_variable).value_or(""));

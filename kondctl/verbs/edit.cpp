@@ -7,6 +7,7 @@
 #include "kondctl/protocol/machine/retry_delay.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/deletion_warning.hpp"
+#include "kondctl/verbs/edit_output.hpp"
 #include "kondctl/verbs/spec_warning.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/values/api_messages.hpp"
@@ -34,25 +35,6 @@ namespace {
 
 using nlohmann::json;
 
-std::string subject(const Session& session) {
-  return session.options.kind->names.singular + " " + kube::to_string(session.primitive());
-}
-
-std::string resource_text(const Session& session) {
-  return to_string(session.options.kind->primitive_resource()) + " " + kube::to_string(session.primitive());
-}
-
-std::string result_of_edit(const ActionOptions& options, Format format, const json& object,
-                           const std::string& message) {
-  if (is_structured(format)) return to_text(object, format);
-  if (format == Format::name) return resource_line(options.kind->names.singular, options.kind->group, options.name);
-  return message + (options.dry_run == DryRun::none ? "\n" : " (dry run)\n");
-}
-
-void print(Session& session, const json& object, const std::string& message) {
-  session.console.print(result_of_edit(session.options, session.global.output, object, message));
-}
-
 std::string with_fields(const std::string& text, const ActionOptions& options) {
   const std::string fields = describe_fields(options.fields);
   return fields.empty() ? text : text + ": " + fields;
@@ -78,7 +60,8 @@ void print_remarks(Session& session, const json& object) {
   if (!kind.facts.describe) return;
   const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
   if (!facts)
-    return session.console.detail(fmt::format("cannot describe {}: {}", subject(session), facts.error().detail));
+    return session.console.detail(
+        fmt::format("cannot describe {}: {}", subject_of_primitive(session), facts.error().detail));
   for (const std::string& remark : facts->remarks) session.console.note(remark);
 }
 
@@ -91,7 +74,7 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
   if (!kind.closes) return {};
   const kube::MonoTime until = session.deadline(Session::default_timeout);
   write.target += "&dryRun=All";
-  const auto tried = session.send(write, fmt::format("{} {}", verb, resource_text(session)), until);
+  const auto tried = session.send(write, fmt::format("{} {}", verb, resource_of_primitive(session)), until);
   // This check comes after the request, whose response tells the API server's time.
   const kube::WallTime now = session.client->server_now();
   if (auto checked = check_until_flag(kind, *options.command, options.fields, now); !checked) return checked;
@@ -101,12 +84,12 @@ Result<void> check_before_write(Session& session, kube::Request write, const cha
   if (!problem) return {};
   if (options.action == core::Action::set) {
     // A fault that is already stored must not prevent another change.
-    const auto stored =
-        session.send(kube::get(kind.primitive_resource(), session.primitive()), "get " + resource_text(session), until);
+    const auto stored = session.send(kube::get(kind.primitive_resource(), session.primitive()),
+                                     "get " + resource_of_primitive(session), until);
     if (stored && find_spec_problem(kind, *stored, now) == problem) return {};
   }
   return std::unexpected(
-      Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject(session), *problem)});
+      Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject_of_primitive(session), *problem)});
 }
 
 /// The deletion has succeeded, so nothing here fails the command.
@@ -134,14 +117,14 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
   const kube::Resource resource = session.options.kind->primitive_resource();
   const kube::NamespacedName name = session.primitive();
   const auto refuse = [&session](ExitCode code, const std::string& why) {
-    session.console.error(fmt::format("cannot reset {}: {}", subject(session), why));
+    session.console.error(fmt::format("cannot reset {}: {}", subject_of_primitive(session), why));
     return code;
   };
   const auto succeed = [&session](const json& object) {
-    print(session, object, with_fields("reset " + subject(session), session.options));
+    print_edit(session, object, with_fields("reset " + subject_of_primitive(session), session.options));
     if (const auto problem = find_readiness_problem(object))
       session.console.note(
-          fmt::format("the reset takes effect when {} is ready again: {}", subject(session), *problem));
+          fmt::format("the reset takes effect when {} is ready again: {}", subject_of_primitive(session), *problem));
     return ExitCode::done;
   };
   if (const auto problem = reset.find_count_problem()) return refuse(ExitCode::usage, *problem);
@@ -149,7 +132,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
   std::string since;  // the timestamp in the last patch; empty: none was sent yet
   for (;; std::this_thread::sleep_for(delay.next())) {
     const kube::MonoTime until = kube::mono_now() + Session::default_timeout;
-    const auto object = session.send(kube::get(resource, name), "get " + resource_text(session), until);
+    const auto object = session.send(kube::get(resource, name), "get " + resource_of_primitive(session), until);
     if (!object) return report(session.console, object.error());
     // The previous patch may be stored: if its response was lost, its retry has met a conflict.
     if (!since.empty() && reset.is_stored(*object, since)) return succeed(*object);
@@ -166,7 +149,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
     }
     since = reset.since(*object, now);
     const auto changed = session.send(kube::strict(kube::merge_patch(resource, name, reset.patch(*object, since))),
-                                      "patch " + resource_text(session), until);
+                                      "patch " + resource_of_primitive(session), until);
     if (changed) return succeed(*changed);
     if (changed.error().code != Errc::conflict || kube::mono_now() >= session.deadline(Session::claim_update_timeout))
       return report(session.console, changed.error());
@@ -192,13 +175,13 @@ ExitCode create(Session& session) {
   if (const auto ok = check_before_write(session, request, "create"); !ok) return report(session.console, ok.error());
   if (options.dry_run == DryRun::server) request.target += "&dryRun=All";
   const auto created =
-      session.send(request, "create " + resource_text(session), session.deadline(Session::default_timeout));
+      session.send(request, "create " + resource_of_primitive(session), session.deadline(Session::default_timeout));
   if (!created) {
     Error error = created.error();
     if (error.code == Errc::already_exists) error.detail += how_to_change(*options.kind);
     return report(session.console, error);
   }
-  print(session, *created, with_fields("created " + subject(session), options));
+  print_edit(session, *created, with_fields("created " + subject_of_primitive(session), options));
   print_remarks(session, *created);
   return ExitCode::done;
 }
@@ -209,7 +192,7 @@ ExitCode set(Session& session) {
   const auto implied = implied_objects(*options.command, options.fields);
   Result<json> before = json::object();
   if (!implied.empty()) {
-    before = session.send(kube::get(options.kind->primitive_resource(), name), "get " + resource_text(session),
+    before = session.send(kube::get(options.kind->primitive_resource(), name), "get " + resource_of_primitive(session),
                           session.deadline(Session::default_timeout));
     // Without the permission to get, only the warning is lost.
     if (!before && before.error().code != Errc::forbidden) return report(session.console, before.error());
@@ -217,24 +200,25 @@ ExitCode set(Session& session) {
   const auto patch = kube::merge_patch(options.kind->primitive_resource(), name, compose_change(options.fields));
   if (const auto ok = check_before_write(session, kube::strict(patch), "patch"); !ok)
     return report(session.console, ok.error());
-  const auto changed =
-      session.send(kube::strict(patch), "patch " + resource_text(session), session.deadline(Session::default_timeout));
+  const auto changed = session.send(kube::strict(patch), "patch " + resource_of_primitive(session),
+                                    session.deadline(Session::default_timeout));
   if (!changed) {
     // A flag is missing only if the object does not have that field yet, and only the API server knows that.
     const auto missing = find_missing_flag(*options.kind, *options.command, options.fields);
     if (!missing || !kube::lacks_required_field(changed.error(), missing->path))
       return report(session.console, changed.error());
-    session.console.error(fmt::format("{}, because {} has no {}", missing->sentence, subject(session), missing->path));
+    session.console.error(
+        fmt::format("{}, because {} has no {}", missing->sentence, subject_of_primitive(session), missing->path));
     return ExitCode::usage;
   }
-  print(session, *changed, with_fields("set " + subject(session), options));
+  print_edit(session, *changed, with_fields("set " + subject_of_primitive(session), options));
   if (before) {
     for (const ImpliedObject& implied_object : implied)
       if (const auto warning = find_implied_object_warning(*options.kind, implied_object, *before, *changed))
         session.console.warning(*warning);
   }
   print_remarks(session, *changed);
-  if (const auto no_effect = find_no_effect_warning(*options.kind, subject(session), *changed))
+  if (const auto no_effect = find_no_effect_warning(*options.kind, subject_of_primitive(session), *changed))
     session.console.note(*no_effect);
   return ExitCode::done;
 }
@@ -246,13 +230,14 @@ ExitCode reset(Session& session) {
   const kube::NamespacedName name = session.primitive();
   const kube::MonoTime until = session.deadline(Session::default_timeout);
   // The response also gives the server's time, which is compared with the timestamps of other objects.
-  const auto object = session.send(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
+  const auto object =
+      session.send(kube::get(kind.primitive_resource(), name), "get " + resource_of_primitive(session), until);
   if (!object) return report(session.console, object.error());
   const json change = {{"spec", {{kind.since_field, kube::to_rfc3339_micro(session.client->exact_now().server)}}}};
   const auto changed = session.send(kube::strict(kube::merge_patch(kind.primitive_resource(), name, change)),
-                                    "patch " + resource_text(session), until);
+                                    "patch " + resource_of_primitive(session), until);
   if (!changed) return report(session.console, changed.error());
-  print(session, *changed, "reset " + subject(session));
+  print_edit(session, *changed, "reset " + subject_of_primitive(session));
   return ExitCode::done;
 }
 
@@ -263,7 +248,7 @@ ExitCode remove(Session& session) {
   const kube::MonoTime until = session.deadline(Session::default_timeout);
   while (true) {
     const auto object =
-        session.send(kube::get(kind.primitive_resource(), name), "get " + resource_text(session), until);
+        session.send(kube::get(kind.primitive_resource(), name), "get " + resource_of_primitive(session), until);
     if (!object && object.error().code == Errc::not_found && session.options.ignore_not_found) {
       if (const auto note = kind_as_namespace(session.options); !note.empty()) session.console.note(note);
       return ExitCode::done;
@@ -271,18 +256,18 @@ ExitCode remove(Session& session) {
     if (!object) return report(session.console, object.error());
     const kube::Preconditions same_uid{kube::text_at(*object, "metadata.uid"), {}};
     const auto deleted = session.send(kube::delete_object(kind.primitive_resource(), name, same_uid),
-                                      "delete " + resource_text(session), until);
+                                      "delete " + resource_of_primitive(session), until);
     // Another object of this name was created in between. The user's command means that one too.
     if (!deleted && deleted.error().code == Errc::conflict && kube::mono_now() < until) continue;
     // NotFound is a success: the response to an earlier attempt was lost, or another client deleted the object.
     if (!deleted && deleted.error().code != Errc::not_found) return report(session.console, deleted.error());
     const bool is_terminating = deleted && !kube::text_at(*deleted, "metadata.deletionTimestamp").empty();
     if (is_terminating) {
-      print(session, *deleted,
-            fmt::format("deleting {}: it stays until its finalizers are done ({})", subject(session),
-                        finalizers_of(*deleted)));
+      print_edit(session, *deleted,
+                 fmt::format("deleting {}: it stays until its finalizers are done ({})", subject_of_primitive(session),
+                             finalizers_of(*deleted)));
     } else {
-      print(session, *object, "deleted " + subject(session));
+      print_edit(session, *object, "deleted " + subject_of_primitive(session));
     }
     warn_of_waiters(session, *object, until);
     return ExitCode::done;

@@ -41,8 +41,8 @@ class StdioCall : public ParentCall {
     for (const std::string& line : *lines) {
       if (const auto work = parse_stdio_line(line))
         return finish_once(*work, "the parent process has asked for the release");
-      console.note(
-          fmt::format("ignoring the line {} of standard input: write release or succeeded", kube::quoted(line)));
+      console.note(fmt::format("ignoring the line {} of standard input: write release, succeeded or failed",
+                               kube::quoted(line)));
     }
   }
 

@@ -27,7 +27,8 @@ bool has_missed_primitive(const Session& session, const ActionOptions& target, E
   // A command that waits for a missing primitive ends with timed_out.
   if (code != ExitCode::no_such_object && code != ExitCode::timed_out) return false;
   // These actions need no object but the primitive.
-  if (target.action == Action::show || target.action == Action::set || target.action == Action::reset)
+  if (target.action == Action::show || target.action == Action::set || target.action == Action::reset ||
+      target.action == Action::pause || target.action == Action::resume)
     return code == ExitCode::no_such_object;
   // A primitive in another namespace may exist, but not allow claims from the claim's namespace. The error's cause then
   // names the claim's namespace, and so does not match here.

@@ -82,11 +82,21 @@ void PodTracker::set_state(const std::string& uid, core::PodState state, std::ui
   found->second.rv = std::max(found->second.rv, rv);
 }
 
+void PodTracker::set_result(const std::string& uid, core::WorkResult result) {
+  const auto found = referenced_.find(uid);
+  if (found != referenced_.end() && has_ended(found->second.state)) found->second.result = result;
+}
+
+std::optional<core::WorkResult> PodTracker::result(const std::string& uid) const {
+  const auto found = referenced_.find(uid);
+  return found == referenced_.end() ? std::nullopt : found->second.result;
+}
+
 kube::MonoTime PodTracker::next_lookup(const std::string& uid, kube::MonoTime now) const {
   if (lookups_in_flight_.contains(uid)) return kube::MonoTime::max();
   if (const auto found = referenced_.find(uid); found != referenced_.end() && now < found->second.retry.not_before)
     return found->second.retry.not_before;
-  return needs_lookup(uid) ? now : now + lag_pause;
+  return needs_lookup(uid) || has_ended(state(uid)) ? now : now + lag_pause;
 }
 
 core::PodState PodTracker::state(const std::string& uid) const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/plan.hpp"
+#include "core/model/work_result.hpp"
 #include "kube/client/clock.hpp"
 #include "kube/client/retry.hpp"
 #include "kube/client/store.hpp"
@@ -8,6 +9,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -41,10 +43,14 @@ class PodTracker {
 
   /// Stores the result of a lookup: alive, succeeded, failed or gone. `rv` is the resourceVersion that was read.
   void set_state(const std::string& uid, core::PodState state, std::uint64_t rv);
+  /// Stores how the Pod has ended, according to a lookup. Does nothing while the Pod is not known to have ended.
+  void set_result(const std::string& uid, core::WorkResult result);
+  /// Returns nothing until a lookup has read the Pod after its end.
+  [[nodiscard]] std::optional<core::WorkResult> result(const std::string& uid) const;
   /// Call these when a lookup is sent, and when it has succeeded or failed.
   void begin_lookup(const std::string& uid) { lookups_in_flight_.insert(uid); }
   void end_lookup(const std::string& uid) { lookups_in_flight_.erase(uid); }
-  /// Returns when to look up a Pod for which is_unresolved() is true. max(): a lookup is in flight.
+  /// Returns when to look up a Pod that has ended, or for which is_unresolved() is true. max(): a lookup is in flight.
   [[nodiscard]] kube::MonoTime next_lookup(const std::string& uid, kube::MonoTime now) const;
   /// Returns the back-off for lookups of the Pod. A claim must refer to the Pod.
   [[nodiscard]] kube::Retry& retry(const std::string& uid) { return referenced_.at(uid).retry; }
@@ -69,6 +75,7 @@ class PodTracker {
     std::uint64_t rv = 0;  // resourceVersion of the last lookup
     int references = 0;
     bool was_terminating = false;  // when it left the watch
+    std::optional<core::WorkResult> result;
     kube::Retry retry;
   };
 

@@ -27,8 +27,9 @@ std::optional<Blockage> blockage_in_status(const core::KindDeclaration& kind, co
   for (auto& problem : core::problems_of(primitive)) {
     // This condition says that a holder was asked to release its grant, which is normal during a hand-over.
     if (problem.type == core::holder_asked_back) continue;
-    const bool is_about_holder = problem.type == core::holder_unreachable || problem.type == core::controller_silent;
-    return Blockage{is_about_holder ? problem.type : Blockage::not_ready, std::move(problem.reason)};
+    const bool is_own_cause = problem.type == core::holder_unreachable || problem.type == core::controller_silent ||
+                              problem.type == core::paused_condition || problem.type == core::holders_failing;
+    return Blockage{is_own_cause ? problem.type : Blockage::not_ready, std::move(problem.reason)};
   }
   return std::nullopt;
 }

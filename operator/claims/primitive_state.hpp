@@ -21,7 +21,7 @@ struct Blockage {
   static constexpr std::string_view not_ready = "NotReady";
   static constexpr std::string_view dependency = "Dependency";  // it waits for another closed object of its kind
 
-  std::string_view cause;   // one of the above, or the type of a condition about a holder
+  std::string_view cause;   // one of the above, or the type of a condition about holders or a pause
   std::string reason = {};  // the reason of the underlying condition, if there is one
 
   bool operator==(const Blockage&) const = default;

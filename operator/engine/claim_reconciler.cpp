@@ -2,6 +2,7 @@
 
 #include "core/model/upkeep.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
 #include <optional>
 #include <string>
@@ -14,8 +15,12 @@
 
 namespace konductor::engine {
 
+using PodResult = core::ResultNotes::Pod;
+using core::WorkResult;
+
 void ClaimReconciler::reconcile_due_claims(Entry& entry, kube::Now now) {
   auto& claims = use_.claims;
+  use_.failures.see_stored(entry, now.mono);
   if (entry.due.take_all(claims)) {
     use_.policy.begin_resync(entry);
     for (auto* known : claims.of(entry.name)) reconcile(entry, *known, now);
@@ -48,7 +53,7 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   notes.over = false;
   const bool is_rejected = use_.access.enforce(entry, known, now);
   if (!use_.policy.prepare(entry, known, now) || is_rejected) return;
-  if (claim.awaits_record()) return;  // the holder has reported an outcome; the policy stores it and ends the claim
+  if (claim.awaits_record()) return take_report(entry, known, now);
   if (use_.kind.consumes() && claim.is_used_up()) return remove_consumed(entry, known, now);
   const bool has_ended = core::is_terminal(claim.status.phase);
   if (!owned_by_pod && !kind_has_ttl && !has_ended) return;  // neither a Pod nor a TTL can end it
@@ -57,6 +62,13 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   const auto ttl = ends_by_time ? std::optional(term.ttl) : std::nullopt;
   const auto pod = ends_with_pod ? notes.pod : core::PodState::none;
   const auto due = core::upkeep(claim, notes.seen, ttl, pod, use_.settings.keep_terminal, now.mono);
+  const bool has_worked_in_pod =
+      due.end && due.end->reason == core::pod_ended && claim.status.phase == core::Phase::granted;
+  if (use_.kind.counts_failures && has_worked_in_pod && notes.result.pod == PodResult::not_needed) {
+    notes.result.pod = PodResult::awaited;
+    use_.recorder.await_result(claim.metadata.uid);
+  }
+  if (notes.result.pod == PodResult::awaited && !take_result_of_pod(entry, known, now)) return;
   notes.over = due.end.has_value();
   // The next decision must look at a waiting claim that is over, even before its end is written.
   if (notes.over && claim.status.phase == core::Phase::pending) use_.claims.open(known);
@@ -67,6 +79,37 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   if (core::holds(claim.status.phase) && term.lifetime == core::ClaimLifetime::until_released)
     use_.checker.check_controller(entry, known, now);
   if (due.remove && use_.expired.try_release_record(claim)) use_.writer.remove(entry, known, now);
+}
+
+/// The holder has set spec.outcome. If the plugin records that outcome, the policy ends the claim.
+void ClaimReconciler::take_report(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  if (!use_.kind.counts_failures || claim.spec.outcome == core::grant_unused) return;
+  const WorkResult result = core::reported_result(claim);
+  if (result == WorkResult::succeeded) use_.failures.note_success(entry, claim.metadata.rv);
+  const bool awaits_count = result == WorkResult::failed && !known.notes.result.is_counted && entry.is_live();
+  if (awaits_count) return use_.failures.note_failure(entry, claim, claim.metadata.rv);
+  if (use_.kind.host_takes_outcomes()) use_.writer.remove(entry, known, now);
+}
+
+/// Returns false if the claim must still hold. That is so only if its failure could pause the primitive, because the
+/// GET of the Pod would delay the next grant.
+bool ClaimReconciler::take_result_of_pod(Entry& entry, core::KnownClaim& known, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  auto& notes = known.notes.result;
+  const bool may_pause =
+      core::holds(claim.status.phase) && entry.is_live() && core::failures_until_pause(use_.kind, *entry.primitive) > 0;
+  const auto result = use_.checker.read_result(entry, known, may_pause ? Priority::end : Priority::cleanup, now);
+  if (!result) return !may_pause;
+  use_.recorder.set_result(claim.metadata.uid, *result);
+  const std::uint64_t version = std::max(use_.claims.rv(), claim.metadata.rv);
+  if (*result == WorkResult::succeeded) use_.failures.note_success(entry, version);
+  if (*result != WorkResult::failed || notes.is_counted) {
+    notes.pod = PodResult::handled;
+    return true;
+  }
+  if (may_pause || notes.was_ended_here) use_.failures.note_failure(entry, claim, version);
+  return !may_pause;
 }
 
 /// The claim is deleted after twice the time in which its grant had to be used.

@@ -2,8 +2,10 @@
 
 #include "operator/engine/access_enforcer.hpp"
 #include "operator/engine/pod_checker.hpp"
+#include "operator/history/history_recorder.hpp"
 #include "operator/policies/serving_policy.hpp"
 #include "operator/primitives/expired_holders.hpp"
+#include "operator/primitives/failure_counter.hpp"
 
 namespace konductor::engine {
 
@@ -21,6 +23,8 @@ class ClaimReconciler {
     AccessEnforcer& access;
     PodChecker& checker;
     ExpiredHolders& expired;
+    FailureCounter& failures;
+    HistoryRecorder& recorder;
     ClaimWriter& writer;
     const Outbox& outbox;
     Journal& journal;
@@ -32,6 +36,8 @@ class ClaimReconciler {
 
  private:
   void reconcile(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void take_report(Entry& entry, core::KnownClaim& known, kube::Now now);
+  bool take_result_of_pod(Entry& entry, core::KnownClaim& known, kube::Now now);
   void remove_consumed(Entry& entry, core::KnownClaim& known, kube::Now now);
   void end(Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, kube::Now now);
 

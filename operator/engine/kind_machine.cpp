@@ -38,8 +38,8 @@ KindMachine::Impl::Impl(core::KindDeclaration kind, KindSettings settings)
 std::unique_ptr<ServingPolicy> KindMachine::Impl::make_policy() {
   if (kind_.mode == core::Mode::granted) {
     return std::make_unique<GrantedPolicy>(GrantedPolicy::Uses{kind_, settings_, claims_, primitives_, terms_,
-                                                               withholding_, expired_, reader_, decider_, status_,
-                                                               writer_, outbox_, journal_, back_off_});
+                                                               withholding_, expired_, failures_, reader_, decider_,
+                                                               status_, writer_, outbox_, journal_, back_off_});
   }
   return std::make_unique<CountedPolicy>(CountedPolicy::Uses{kind_, settings_, claims_, primitives_, pods_, terms_,
                                                              statistics_, led_since_, reader_, decider_, status_,
@@ -65,8 +65,7 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
         // The view has still seen this resourceVersion. But during a list, the view advances only at `synced`.
         if (!claim_list_) claims_.progress(rv_of(event));
       } else if (event.kind == kube::ViewEvent::Kind::remove) {
-        recorder_.remove(*claim, now.server);
-        on_claim_change(claims_.remove(*claim), now);
+        on_claim_deleted(*claim, now);
       } else if (claim_list_) {
         claim_list_->add(std::move(*claim), claims_);
       } else {
@@ -87,6 +86,16 @@ void KindMachine::Impl::on_claim(const kube::ViewEvent& event, kube::Now now) {
   }
   // Each event advances the view's resourceVersion, which even primitives without a changed claim may wait for.
   primitives_.queue().on_newer_view();
+}
+
+void KindMachine::Impl::on_claim_deleted(const core::Claim& claim, kube::Now now) {
+  // The garbage collector deletes the claims of a deleted Pod, which says nothing about their work.
+  const bool may_be_collected = claim.spec.outcome.empty() && pods_.was_deleted_while_running(claim.spec.pod_uid);
+  const auto result = may_be_collected ? core::WorkResult::unknown : core::result_of_deletion(claim);
+  if (result == core::WorkResult::succeeded && claim.spec.outcome.empty())
+    failures_.note_success(primitives_.entry(claim.spec.primitive), claim.metadata.rv);
+  recorder_.remove(claim, now.server, result);
+  on_claim_change(claims_.remove(claim), now);
 }
 
 void KindMachine::Impl::on_claim_change(const core::ClaimView::Change& change, kube::Now now) {
@@ -255,6 +264,7 @@ void KindMachine::Impl::drop_unused() {
     decider_.forget(name);
     policy_->forget(name);
     access_.forget(name);
+    failures_.forget(name);
   }
 }
 

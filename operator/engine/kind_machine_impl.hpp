@@ -46,6 +46,7 @@ class KindMachine::Impl {
  private:
   [[nodiscard]] core::ObservedView::Settings observed_settings() const;
   [[nodiscard]] std::unique_ptr<ServingPolicy> make_policy();
+  void on_claim_deleted(const core::Claim& claim, kube::Now now);
   void on_claim_change(const core::ClaimView::Change& change, kube::Now now);
   void enqueue_claims_of_pod(const std::string& uid, kube::Now now);
   void reconcile(Entry& entry, kube::Now now);
@@ -74,6 +75,7 @@ class KindMachine::Impl {
   UnknownFields fields_{kind_, claims_};
   PodTracker pods_;
   ExpiredHolders expired_{{kind_, claims_, pods_}};
+  FailureCounter failures_{kind_, claims_};
   core::NamespaceView namespaces_;
   core::SharedObjects shared_{settings_.shared_types, namespaces_};
   core::ObservedView observed_{observed_settings()};
@@ -94,7 +96,7 @@ class KindMachine::Impl {
   AccessEnforcer access_{{kind_, claims_, namespaces_, terms_, statistics_, writer_, outbox_, back_off_}};
   PodChecker pod_checker_{{settings_, claims_, pods_, outbox_, journal_, back_off_}};
   ClaimReconciler claim_reconciler_{{kind_, settings_, claims_, pods_, terms_, *policy_, access_, pod_checker_,
-                                     expired_, writer_, outbox_, journal_}};
+                                     expired_, failures_, recorder_, writer_, outbox_, journal_}};
 };
 
 }  // namespace konductor::engine

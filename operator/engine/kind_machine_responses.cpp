@@ -19,6 +19,7 @@ Overloaded(Cases...) -> Overloaded<Cases...>;
 
 void note_outcome(core::ClaimNotes& notes, WriteOutcome outcome, const std::string& error) {
   const bool failed = outcome != WriteOutcome::stored && outcome != WriteOutcome::conflict;
+  if (notes.ending && outcome == WriteOutcome::stored) notes.result.was_ended_here = true;
   notes.busy = false;
   notes.ending = false;
   notes.last_write.refused = outcome == WriteOutcome::refused;

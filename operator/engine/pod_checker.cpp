@@ -17,19 +17,37 @@ std::string pod_named_by(const core::Claim& claim) {
   return claim.metadata.name.ns + "/" + claim.spec.pod_name;
 }
 
+bool names_no_pod(const core::KnownClaim& known) {
+  return known.notes.names_no_pod || !kube::is_dns_subdomain(known.claim.spec.pod_name);
+}
+
 }  // namespace
 
 void PodChecker::look_up_pod(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const core::Claim& claim = known.claim;
-  auto& pods = use_.pods;
-  if (claim.spec.pod_uid.empty() || !pods.is_unresolved(claim.spec.pod_uid)) return;
-  if (known.notes.names_no_pod || !kube::is_dns_subdomain(claim.spec.pod_name)) {
+  if (claim.spec.pod_uid.empty() || !use_.pods.is_unresolved(claim.spec.pod_uid)) return;
+  if (names_no_pod(known)) {
     // No Pod has this name, so the claim's Pod is gone. Other claims may have the correct name for the same UID.
     known.notes.pod = core::PodState::gone;
     return;
   }
+  send_lookup(entry, known, Priority::end, now);
+}
+
+std::optional<core::WorkResult> PodChecker::read_result(Entry& entry, core::KnownClaim& known, Priority priority,
+                                                        kube::Now now) {
+  const std::string& uid = known.claim.spec.pod_uid;
+  if (names_no_pod(known) || use_.pods.was_deleted_while_running(uid)) return core::WorkResult::unknown;
+  const auto result = use_.pods.result(uid);
+  if (!result) send_lookup(entry, known, priority, now);
+  return result;
+}
+
+void PodChecker::send_lookup(Entry& entry, core::KnownClaim& known, Priority priority, kube::Now now) {
+  const core::Claim& claim = known.claim;
+  auto& pods = use_.pods;
   if (const auto at = pods.next_lookup(claim.spec.pod_uid, now.mono); now.mono < at) return entry.due.add(known, at);
-  const auto attempt = use_.outbox.try_send(Priority::end, [&] -> Outbox::Draft {
+  const auto attempt = use_.outbox.try_send(priority, [&] -> Outbox::Draft {
     return {SentPodLookup{pod_named_by(claim), claim.spec.pod_uid},
             kube::get({"", "v1", "pods"}, {claim.metadata.name.ns, claim.spec.pod_name})};
   });
@@ -49,6 +67,8 @@ void PodChecker::on_lookup_response(const SentPodLookup& sent, const Result<kube
   if (!pods.is_referenced(sent.pod_uid)) return;
   auto& retry = pods.retry(sent.pod_uid);
   const auto pod = kube::parse_response(response, "get pods " + sent.pod);
+  // A result that cannot be read must not keep the claim of a Pod that has ended.
+  if (!pod && !is_retryable(pod.error().code)) pods.set_result(sent.pod_uid, core::WorkResult::unknown);
   if (!pod && pod.error().code != Errc::not_found) return use_.back_off.after(retry, pod.error(), now);
   const auto state = pod ? state_of_pod(*pod, sent.pod_uid) : core::PodState::gone;
   if (state == core::PodState::gone) {
@@ -59,6 +79,7 @@ void PodChecker::on_lookup_response(const SentPodLookup& sent, const Result<kube
   }
   const auto rv = kube::text_at(*pod, "metadata.resourceVersion");
   pods.set_state(sent.pod_uid, state, kube::parse_resource_version(rv).value_or(0));
+  pods.set_result(sent.pod_uid, core::result_of_pod(*pod));
   if (state == core::PodState::alive) {
     retry.poll_later(use_.back_off.first(), now.mono);  // the watch does not show this Pod yet
   } else {

@@ -24,6 +24,8 @@ class PodChecker {
 
   /// Sends a GET for the claim's Pod, if the Pod's state is unknown.
   void look_up_pod(Entry& entry, core::KnownClaim& known, kube::Now now);
+  /// Returns how the claim's Pod, which has ended, did so. Returns nothing while a GET has to find that out.
+  std::optional<core::WorkResult> read_result(Entry& entry, core::KnownClaim& known, Priority priority, kube::Now now);
   /// Periodically reads the Pod, and then the node, of a holder with lifetime Pod.
   void check_liveness(Entry& entry, core::KnownClaim& known, kube::Now now);
   /// Notes whether the controller of a claim with lifetime UntilReleased still renews it.
@@ -34,6 +36,7 @@ class PodChecker {
                             const Result<kube::Response>& response, kube::Now now);
 
  private:
+  void send_lookup(Entry& entry, core::KnownClaim& known, Priority priority, kube::Now now);
   void note_missing_pod(const SentPodLookup& sent);
   [[nodiscard]] kube::Duration liveness_interval(const Entry& entry, const core::Claim& claim) const;
 

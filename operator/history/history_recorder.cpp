@@ -23,12 +23,13 @@ void HistoryRecorder::put(const core::Claim& claim, kube::WallTime now) {
   const core::Phase phase = claim.status.phase;
   if (known.stage == Stage::ended || phase == core::Phase::pending) return;
   if (known.stage == Stage::waits) read_grant(known, claim);
+  if (!claim.spec.outcome.empty()) known.result = core::reported_result(claim);
   if (core::is_terminal(phase)) {
     // A consumed grant gets no entry for its end, unless its owner returns the units.
     if (known.stage != Stage::consumed || phase == core::Phase::finished)
-      add(HistoryEvent::ended, known, {.end = std::string(to_string(phase)), .reason = claim.status.reason}, now);
+      known.end = std::make_unique<End>(phase, claim.status.reason, now);
     known.stage = Stage::ended;
-    known.fields = std::string();  // no further entry needs them
+    if (!known.awaits_result) add_end(known);
     return;
   }
   // A holder that is asked to leave may then delete its claim.
@@ -39,26 +40,44 @@ void HistoryRecorder::put(const core::Claim& claim, kube::WallTime now) {
   add(claim.is_used_up() ? HistoryEvent::consumed : HistoryEvent::granted, known, {}, now);
 }
 
+void HistoryRecorder::await_result(const std::string& uid) {
+  if (const auto found = claims_.find(uid); found != claims_.end()) found->second.awaits_result = true;
+}
+
+void HistoryRecorder::set_result(const std::string& uid, core::WorkResult result) {
+  const auto found = claims_.find(uid);
+  if (found == claims_.end()) return;
+  found->second.result = result;
+  found->second.awaits_result = false;
+  if (found->second.stage == Stage::ended) add_end(found->second);
+}
+
+void HistoryRecorder::add_end(TrackedClaim& known) {
+  if (const auto end = std::move(known.end))
+    add(HistoryEvent::ended, known, {.end = std::string(to_string(end->phase)), .reason = end->reason}, end->at);
+  known.fields = std::string();  // no further entry needs them
+}
+
 void HistoryRecorder::mark_gone(const std::string& uid, kube::WallTime now) {
   const auto found = claims_.find(uid);
   if (found != claims_.end() && !found->second.gone_at) found->second.gone_at = now;
 }
 
-void HistoryRecorder::remove(const core::Claim& claim, kube::WallTime now) {
+void HistoryRecorder::remove(const core::Claim& claim, kube::WallTime now, core::WorkResult result) {
   const auto found = claims_.find(claim.metadata.uid);
   if (found == claims_.end()) return;
   const kube::WallTime at = found->second.gone_at.value_or(now);
   put(claim, at);  // the last state may show a grant or an end that has no entry yet
+  if (result != core::WorkResult::unknown) found->second.result = result;
   end_deleted(found->second, at);
   claims_.erase(found);
 }
 
 /// After a list, the watch no longer shows the deletion of the claims that were marked as gone.
 void HistoryRecorder::end_list() {
-  std::erase_if(claims_, [this](const auto& item) {
-    if (item.second.gone_at) end_deleted(item.second, *item.second.gone_at);
-    return item.second.gone_at.has_value();
-  });
+  for (auto& [uid, known] : claims_)
+    if (known.gone_at) end_deleted(known, *known.gone_at);
+  std::erase_if(claims_, [](const auto& item) { return item.second.gone_at.has_value(); });
   claims_listed_ = true;
 }
 
@@ -76,13 +95,16 @@ void HistoryRecorder::add(HistoryEvent event, const TrackedClaim& known, core::H
   line.units = known.units;
   line.requested_at = known.requested;
   line.granted_at = known.granted;
+  if (event == HistoryEvent::ended && known.result != core::WorkResult::unknown)
+    line.outcome = to_outcome(known.result);
   std::string fields = known.fields;
   core::append_fields(fields, line);
   core::append_durations(fields, line, at, event == HistoryEvent::ended);
   entries_.push_back({event, at, std::move(fields)});
 }
 
-void HistoryRecorder::end_deleted(const TrackedClaim& known, kube::WallTime at) {
+void HistoryRecorder::end_deleted(TrackedClaim& known, kube::WallTime at) {
+  if (known.stage == Stage::ended) add_end(known);
   if (known.stage == Stage::holds)
     add(HistoryEvent::ended, known, {.end = core::end_released, .reason = known.revocation_reason}, at);
   // A counted claim is also deleted after a successful wait, so its deletion is no withdrawal.

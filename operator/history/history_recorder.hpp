@@ -2,10 +2,12 @@
 
 #include "core/history/history_line.hpp"
 #include "core/model/wait_verdict.hpp"
+#include "core/model/work_result.hpp"
 #include "kube/client/view_event.hpp"
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
@@ -35,7 +37,10 @@ class HistoryRecorder {
   /// shows whether a grant was stored whose response was lost.
   void mark_gone(const std::string& uid, kube::WallTime now);
   /// Takes the last state of a deleted claim, as the watch shows it.
-  void remove(const core::Claim& claim, kube::WallTime now);
+  void remove(const core::Claim& claim, kube::WallTime now, core::WorkResult result = core::WorkResult::unknown);
+  /// Delays the entry for the end of a holder until set_result() or the claim's deletion.
+  void await_result(const std::string& uid);
+  void set_result(const std::string& uid, core::WorkResult result);
   /// Call this after all claims of a list.
   void end_list();
 
@@ -44,6 +49,11 @@ class HistoryRecorder {
 
  private:
   enum class Stage { waits, holds, consumed, ended };  // `consumed`: a one-time grant, which holds nothing
+  struct End {
+    core::Phase phase = core::Phase::expired;
+    std::string reason;
+    kube::WallTime at{};
+  };
   struct TrackedClaim {
     Stage stage = Stage::waits;
     std::string fields;  // core::identity_line() as text, which needs a third of the memory
@@ -52,6 +62,9 @@ class HistoryRecorder {
     std::optional<kube::WallTime> granted;
     std::optional<kube::WallTime> gone_at;
     std::string revocation_reason;
+    core::WorkResult result = core::WorkResult::unknown;
+    bool awaits_result = false;
+    std::unique_ptr<End> end;  // an end that has no entry yet
   };
   struct TrackedPrimitive {
     core::WaitVerdict::Kind verdict = core::WaitVerdict::Kind::waiting;
@@ -61,7 +74,8 @@ class HistoryRecorder {
 
   void read_grant(TrackedClaim& known, const core::Claim& claim) const;
   void add(core::HistoryEvent event, const TrackedClaim& known, core::HistoryLine line, kube::WallTime at);
-  void end_deleted(const TrackedClaim& known, kube::WallTime at);
+  void add_end(TrackedClaim& known);
+  void end_deleted(TrackedClaim& known, kube::WallTime at);
   void put_primitive(const nlohmann::json& object, kube::WallTime now);
 
   const core::KindDeclaration& kind_;

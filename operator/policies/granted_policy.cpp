@@ -29,11 +29,10 @@ bool is_explained_by(const core::Claim& claim, const core::Primitive& primitive)
   return claim.status.acknowledged && claim.status.bound_uid == primitive.uid;
 }
 
-/// Returns whether a waiting claim's status already has this reason. The message is compared only for `exceeds_limit`,
-/// whose numbers change when the limit is edited.
+/// Returns whether a waiting claim's status already has this reason, and this message if that can change.
 bool shows_reason(const core::Claim& claim, std::string_view reason, std::string_view message) {
   if (!claim.status.acknowledged || claim.status.reason != reason) return false;
-  return reason != core::exceeds_limit || message.empty() || claim.status.excess == message;
+  return !core::has_changing_message(reason) || message.empty() || claim.status.message == message;
 }
 
 bool shows_verdict(const core::Claim& claim, const core::Verdict* verdict) {
@@ -124,22 +123,27 @@ bool GrantedPolicy::may_serve(const core::Primitive& primitive, const core::Clai
 }
 
 void GrantedPolicy::decide(Entry& entry, const core::Ledger& ledger, kube::Now now) {
-  const auto decision = call_plugin(entry, ledger, now);
+  // Only the write of a decision has status.failures, so no other write may get the ledger with the new failures.
+  core::Ledger next = ledger;
+  const auto count = use_.failures.count(entry, next, use_.settings.batch, now.server);
+  const auto decision = call_plugin(entry, ledger, count, now);
   if (!use_.decider.accept(entry, &ledger, decision, now)) return explain_failure(entry, ledger, now);
   if (!use_.decider.follow_plan(entry, *decision, now)) return;
   const auto& primitive = *entry.primitive;
-  auto next = core::with_grants(ledger, *decision, primitive.rv, use_.claims.of(entry.name));
+  next = core::with_grants(std::move(next), *decision, primitive.rv, use_.claims.of(entry.name));
   if (primitive.takes_turns && use_.kind.offers_fairness()) core::note_turns(next, ledger.last_token);
   if (use_.kind.consumes() && decision->grants > 0)
     batch_limit_.on_decision(entry.name, progress_of(entry, next), now.mono);
   auto shown = use_.status.status_of(entry, *decision, find_readiness_problem(entry, now));
   show_holders(entry, next, shown);
-  const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now);
+  if (use_.kind.counts_failures) core::show_failures(shown, use_.kind, primitive, count.failures, count.pause);
+  const bool state_changes = use_.status.record(entry, &next, *decision, std::move(shown), now, count.is_urgent);
   apply_verdicts(entry, *decision, now);
-  if (use_.kind.has_outcomes() && !state_changes) end_completed_claims(entry, *decision, now);
+  if (use_.kind.records_outcomes() && !state_changes) end_completed_claims(entry, *decision, now);
 }
 
-Result<core::Decision> GrantedPolicy::call_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const {
+Result<core::Decision> GrantedPolicy::call_plugin(const Entry& entry, const core::Ledger& ledger,
+                                                  const FailureCounter::Count& count, kube::Now now) const {
   const auto& primitive = *entry.primitive;
   const auto& collection = collections_[entry];
   // A hidden claim gets no verdict, so it stays open, and its partition is not parked.
@@ -147,13 +151,16 @@ Result<core::Decision> GrantedPolicy::call_plugin(const Entry& entry, const core
     return may_serve(primitive, known.claim) && !collection.hides(known, now.mono);
   };
   const std::size_t space = core::free_slots_in(ledger, batch_size(entry, ledger, now));
-  Decider::PolicyInput policy_input{ledger, is_eligible, use_.withholding.is_active(now.mono) ? 0 : space};
+  Decider::PolicyInput policy_input{ledger, is_eligible,
+                                    count.pause || use_.withholding.is_active(now.mono) ? 0 : space};
+  policy_input.failures_in_a_row = count.failures.count;
+  if (count.pause) policy_input.pause = &*count.pause;
   policy_input.held_without_claim = deleted_holders(use_.claims, entry, ledger);
   return use_.decider.decide_at(core::plan_time(primitive, now.server), entry, policy_input, now);
 }
 
 Result<core::Decision> GrantedPolicy::preview(const Entry& entry, kube::Now now) const {
-  return call_plugin(entry, ledger_of(entry), now);
+  return call_plugin(entry, ledger_of(entry), /*count=*/{}, now);
 }
 
 void GrantedPolicy::on_response(const InFlight& context, const Result<kube::Response>& response, kube::Now now) {
@@ -335,10 +342,11 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
       publish_reservation(entry, *known, *verdict, now);
     } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
       use_.claims.open(*known);
-      // A refusal may be about the claim's key. The primitive's spec decides about keys, and may just have changed. So
-      // a GET must first confirm the cached primitive.
-      if (core::is_refusal(verdict) && !use_.kind.identity_field.empty() && !confirm_primitive(entry, claim, now))
-        continue;
+      // A user may just have ended a pause, or changed whether the primitive takes keys. So a GET must first confirm
+      // the cached primitive.
+      const bool may_be_outdated = core::is_pause_reason(core::reason_of(verdict)) ||
+                                   (core::is_refusal(verdict) && !use_.kind.identity_field.empty());
+      if (may_be_outdated && !confirm_primitive(entry, claim, now)) continue;
       entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Priority::end, now));
     } else if (withheld_until && verdict == nullptr) {
       explain_wait(entry, *known,
@@ -397,7 +405,9 @@ void GrantedPolicy::end_completed_claims(Entry& entry, const core::Decision& dec
     const bool concludes = verdict.kind == core::VerdictKind::finish || verdict.kind == core::VerdictKind::satisfied;
     if (known == nullptr || !concludes || !confirm_primitive(entry, known->claim, now)) continue;
     if (verdict.kind == core::VerdictKind::finish) {
-      finish(entry, *known, "the outcome is recorded", now);
+      const bool awaits_count = use_.kind.counts_failures && known->claim.spec.outcome == core::work_failed &&
+                                !known->notes.result.is_counted;
+      if (!awaits_count) finish(entry, *known, "the outcome is recorded", now);
       continue;
     }
     const core::PhaseChange done{core::Phase::denied, core::done_already,

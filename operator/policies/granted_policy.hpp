@@ -8,6 +8,7 @@
 #include "operator/policies/withholding.hpp"
 #include "operator/primitives/decider.hpp"
 #include "operator/primitives/expired_holders.hpp"
+#include "operator/primitives/failure_counter.hpp"
 
 #include <optional>
 #include <string>
@@ -26,6 +27,7 @@ class GrantedPolicy final : public ServingPolicy {
     const ClaimTerms& terms;
     const Withholding& withholding;
     const ExpiredHolders& expired;
+    FailureCounter& failures;
     ApiReader& reader;
     Decider& decider;
     StatusWriter& status;
@@ -46,7 +48,8 @@ class GrantedPolicy final : public ServingPolicy {
 
  private:
   void decide(Entry& entry, const core::Ledger& ledger, kube::Now now);
-  [[nodiscard]] Result<core::Decision> call_plugin(const Entry& entry, const core::Ledger& ledger, kube::Now now) const;
+  [[nodiscard]] Result<core::Decision> call_plugin(const Entry& entry, const core::Ledger& ledger,
+                                                   const FailureCounter::Count& count, kube::Now now) const;
   [[nodiscard]] core::Ledger ledger_of(const Entry& entry) const;
   [[nodiscard]] bool covers_ledger(const Entry& entry, const core::Ledger& ledger) const;
   [[nodiscard]] Obstacles obstacles_of(const Entry& entry, const core::Ledger& ledger, bool is_covered,

@@ -22,7 +22,8 @@ void GrantedPolicy::handle_missing_primitive(Entry& entry, kube::Now now) {
   for (auto* known : use_.claims.of(entry.name)) {
     const core::Claim& claim = known->claim;
     // A holder has reported an outcome, but no primitive can store it.
-    if (claim.awaits_record() && use_.reader.confirm_absence(entry, entry.last_claim_change, now))
+    if (use_.kind.records_outcomes() && claim.awaits_record() &&
+        use_.reader.confirm_absence(entry, entry.last_claim_change, now))
       finish(entry, *known, "the outcome is not recorded, because " + waits.message, now);
     const bool is_explained = claim.spec.wait && claim.status.acknowledged && claim.status.reason == waits.reason;
     const bool is_waiting = claim.status.phase == core::Phase::pending && !claim.metadata.deleting;

@@ -7,6 +7,7 @@ konductor_library(operator_primitives
     due_queue.cpp
     entry.cpp
     expired_holders.cpp
+    failure_counter.cpp
     api_reader.cpp
     next_step.cpp
     outbox.cpp
@@ -25,6 +26,7 @@ konductor_library(operator_primitives
     hot_loop_detector.hpp
     entry.hpp
     expired_holders.hpp
+    failure_counter.hpp
     api_reader.hpp
     in_flight.hpp
     journal.hpp

@@ -160,7 +160,8 @@ kube::MonoTime ApiReader::next_write(const Entry& entry) const {
 core::LedgerView ApiReader::ledger_view(const Entry& entry) const {
   const auto& state = states_[entry];
   const auto listed = core::may_be_held_elsewhere(*entry.primitive) ? state.cluster_list_rv : state.list_rv;
-  return {std::max(use_.claims.rv(), listed), [this](const std::string& key) { return use_.claims.find(key); }};
+  return {std::max(use_.claims.rv(), listed), [this](const std::string& key) { return use_.claims.find(key); },
+          [this](const std::string& uid) { return use_.claims.has_tombstone(uid); }};
 }
 
 std::uint64_t ApiReader::list_version(const Entry& entry) const {

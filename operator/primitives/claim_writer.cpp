@@ -27,7 +27,9 @@ Attempt ClaimWriter::deny(const Entry& entry, core::KnownClaim& known, const cor
 
 void ClaimWriter::remove(Entry& entry, core::KnownClaim& known, kube::Now now) {
   const auto request = [&] { return core::remove_claim(use_.kind, known.claim); };
-  entry.defer_if_unsent(known, use_.outbox.try_remove(known, request, now.mono));
+  const Priority priority =
+      known.claim.awaits_record() ? Priority::end : Priority::cleanup;  // its units are not free yet
+  entry.defer_if_unsent(known, use_.outbox.try_remove(known, request, now.mono, priority));
 }
 
 std::optional<std::string> ClaimWriter::find_write_failure(const core::KnownClaim& known) const {

@@ -109,7 +109,9 @@ Result<core::Decision> Decider::decide_at(kube::WallTime time, const Entry& entr
                                   .observed = observed,
                                   .held_without_claim = policy_input.held_without_claim,
                                   .may_be_served = may_be_served,
-                                  .deadline = end_of_ttl};
+                                  .deadline = end_of_ttl,
+                                  .failures_in_a_row = policy_input.failures_in_a_row,
+                                  .pause = policy_input.pause};
   // Some plugins need only the first waiting claims. That shortcut relies on the cache's order, which fairness changes.
   auto decision = use_.kind.sees_first && !is_fair ? core::decide_on_first(input, use_.claims) : core::decide(input);
   if (decision) core::explain_future_state(decision->plan, use_.kind, *entry.primitive, now.server);

@@ -32,6 +32,8 @@ class Decider {
     std::function<bool(const core::KnownClaim&)> is_eligible;     // whether this decision may serve the claim
     std::optional<std::size_t> max_grants = {};                   // absent: as many as the ledger has space for
     std::map<std::string, std::int64_t> held_without_claim = {};  // units of deleted claims whose Pods may still run
+    std::int64_t failures_in_a_row = 0;
+    const core::Pause* pause = nullptr;
   };
   /// The numbers of claims according to the last decision.
   struct Counts {

@@ -95,9 +95,10 @@ Attempt Outbox::try_write(core::KnownClaim& known, Priority priority, const std:
   return {};
 }
 
-Attempt Outbox::try_remove(core::KnownClaim& known, const std::function<kube::Request()>& compose, kube::MonoTime now) {
-  if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, Priority::cleanup, at};
-  if (!has_free_slot(Priority::cleanup)) return {Attempt::Result::no_free_slot, Priority::cleanup, more_slots_at()};
+Attempt Outbox::try_remove(core::KnownClaim& known, const std::function<kube::Request()>& compose, kube::MonoTime now,
+                           Priority priority) {
+  if (const auto at = known.next_request(); now < at) return {Attempt::Result::not_before, priority, at};
+  if (!has_free_slot(priority)) return {Attempt::Result::no_free_slot, priority, more_slots_at()};
   write(known, /*removes=*/true, {compose(), /*ending=*/true});
   return {};
 }
@@ -108,9 +109,9 @@ void Outbox::write(core::KnownClaim& known, bool removes, ClaimWrite write) {
   known.notes.ending = write.ending;
   // The limit of Priority::end also covers a write on a holder, such as a request to leave. In a kind without grants it
   // covers every write of a claim, to leave slots for the write of the primitive. A delete is exempt, because
-  // try_remove() has already applied the stricter limit of Priority::cleanup.
+  // The deletion of a claim that has ended has the stricter limit of Priority::cleanup.
   const bool uses_end_slot =
-      !removes && (write.ending || core::holds(claim.status.phase) || mode_ != core::Mode::granted);
+      removes ? claim.awaits_record() : write.ending || core::holds(claim.status.phase) || mode_ != core::Mode::granted;
   send(SentClaimWrite{.primitive = claim.spec.primitive,
                       .claim_key = claim.metadata.key,
                       .claim_uid = claim.metadata.uid,

@@ -73,7 +73,8 @@ class Outbox {
   Attempt try_write(core::KnownClaim& known, Priority priority, const std::function<ClaimWrite()>& compose,
                     kube::MonoTime now);
   /// Deletes a claim if a slot is free, no request about the claim is in flight, and its back-off is over.
-  Attempt try_remove(core::KnownClaim& known, const std::function<kube::Request()>& compose, kube::MonoTime now);
+  Attempt try_remove(core::KnownClaim& known, const std::function<kube::Request()>& compose, kube::MonoTime now,
+                     Priority priority = Priority::cleanup);
   /// Sends a request without checking has_free_slot(). The caller has to do that.
   void send(InFlight context, kube::Request request);
 

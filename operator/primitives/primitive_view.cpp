@@ -1,9 +1,12 @@
 #include "operator/primitives/primitive_view.hpp"
 
 #include "core/decision/made_for_job.hpp"
+#include "core/model/failures.hpp"
+#include "kube/values/annotation.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/object_meta.hpp"
 #include "kube/values/resource_version.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -24,6 +27,8 @@ std::shared_ptr<const json> trimmed(const json& object, const core::KindDeclarat
        {"spec", "status", "metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion",
         "metadata.generation", "metadata.creationTimestamp", "metadata.deletionTimestamp"})
     if (const json* value = kube::find_path(object, path)) kube::set_path(result, path, *value);
+  if (const auto resumed = kube::annotation_at(object, core::resumed_annotation); !resumed.empty())
+    result["metadata"]["annotations"][core::resumed_annotation] = kube::cut_text(resumed, core::max_resumed_bytes);
   // Keep the owner and the annotation by which such a primitive is recognized.
   if (core::is_made_for_job(kind, object)) {
     result["metadata"]["ownerReferences"].push_back(*kube::find_path(object, "metadata.ownerReferences[0]"));

@@ -16,7 +16,8 @@
 #include <utility>
 
 // A change has one of three urgencies:
-// - A *required* change is sent at once: grants, a new state of the plugin, or a ledger that is not stored yet.
+// - A *required* change is sent at once: grants, failures, a new state of the plugin, or a ledger that is not stored
+// yet.
 // - An *important* change, such as a new phase or condition, is limited by `important_pacer`.
 // - A *minor* change, such as a count, waits for next_minor_write().
 //
@@ -76,12 +77,13 @@ std::optional<core::PlanCondition> find_namespace_selector_problem(const core::K
 }  // namespace
 
 bool StatusWriter::record(Entry& entry, const core::Ledger* ledger, const core::Decision& decision,
-                          core::ShownStatus shown, kube::Now now) {
+                          core::ShownStatus shown, kube::Now now, bool is_urgent) {
   const auto& primitive = *entry.primitive;
   Content content{.shown = std::move(shown), .grants = decision.grants, .covered = true};
+  content.is_urgent = is_urgent;
   const auto& state = decision.plan.state;
   if (state && core::changes_state(primitive, *state)) content.state = core::NewState{*state, decision.now};
-  const bool is_required = decision.grants > 0 || content.state;
+  const bool is_required = decision.grants > 0 || content.state || is_urgent;
   // Events normally follow a status write. But a holder that finishes may cause no write, so publish its Events now.
   if (!is_required && std::ranges::contains(decision.plan.verdicts, core::VerdictKind::finish, &core::Verdict::kind))
     use_.event_recorder.publish_new(states_[entry].published_events, subject_of(use_.kind, primitive),
@@ -158,8 +160,8 @@ void StatusWriter::write(Entry& entry, const core::Ledger* ledger, const Content
   auto& status = states_[entry];
   const auto diff = core::difference(primitive, content.shown, now.server);
   const bool first_ledger = ledger != nullptr && !primitive.ledger;
-  const bool is_required =
-      content.grants > 0 || content.state || first_ledger || status.dropped_ledger_uid == primitive.uid;
+  const bool is_required = content.grants > 0 || content.state || content.is_urgent || first_ledger ||
+                           status.dropped_ledger_uid == primitive.uid;
   if (diff.empty()) status.unwritten_since.reset();
   if (!is_required && diff.empty()) {
     // No write is needed, so a missing permission no longer matters.

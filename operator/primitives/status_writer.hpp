@@ -48,8 +48,9 @@ class StatusWriter {
   [[nodiscard]] core::ShownStatus status_of(const Entry& entry, const core::Decision& decision,
                                             std::optional<core::PlanCondition> not_ready) const;
   /// Writes a decision; `ledger` already has its grants. Returns true if the decision's state is not stored yet.
+  /// `is_urgent`: the write may not be delayed, even if it has neither grants nor a state.
   bool record(Entry& entry, const core::Ledger* ledger, const core::Decision& decision, core::ShownStatus shown,
-              kube::Now now);
+              kube::Now now, bool is_urgent = false);
   /// Records a ledger without new grants.
   void store_ledger(Entry& entry, const core::Ledger& ledger, kube::Now now);
   /// Writes only this ledger, and then the Event. The Outbox must have a free slot.
@@ -101,6 +102,7 @@ class StatusWriter {
     std::optional<core::NewState> state = {};
     std::size_t grants = 0;
     bool covered = false;  // it is from a decision whose cache of claims showed all earlier grants
+    bool is_urgent = false;
   };
 
   void write(Entry& entry, const core::Ledger* ledger, const Content& content, kube::Now now);

@@ -154,8 +154,8 @@ void append_waits(std::string& out, std::span<const Row> rows, std::span<const K
 void append_blocked(std::string& out, std::span<const KindMetrics> kinds) {
   constexpr std::string_view name = "konductor_object_blocked";
   // Manual on konductor_object_blocked: The label `cause` is `CannotWrite`, `NotFound`, `NotReady`,
-  // `HolderUnreachable`, `ControllerSilent`, or `Dependency` if the object waits for another closed object of its
-  // kind. The label `reason` has the reason of the condition.
+  // `HolderUnreachable`, `ControllerSilent`, `Paused`, `HoldersFailing`, or `Dependency` if the object waits for
+  // another closed object of its kind. The label `reason` has the reason of the condition.
   core::append_metric_header(out, name, "gauge", "1 while this cause keeps the object from serving; absent otherwise");
   for (const auto& kind : kinds) {
     for (const auto& object : kind.blocked) {

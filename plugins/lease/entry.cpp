@@ -44,7 +44,7 @@ constexpr konductor_flag lease_flags[] = {
                 "spec.preemptionPolicy"),
     duration_flag("grace-period", "DURATION", "How long a holder may keep working after it is asked to leave",
                   "spec.gracePeriod", 0, max_grace),
-    order::aging_flag, order::max_priority_flag};
+    order::aging_flag, order::max_priority_flag, order::pause_after_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "acquire", "Take a lease, and keep it until it is released", claim_flags),
@@ -58,6 +58,8 @@ constexpr konductor_command commands[] = {
     command(KONDUCTOR_LIST, "list", "List leases"),
     command(KONDUCTOR_CREATE, "create", "Create a lease", lease_flags),
     command(KONDUCTOR_SET, "set", "Change a lease, such as its preemption policy", lease_flags),
+    command(KONDUCTOR_PAUSE, "pause", "Grant nothing until the lease is resumed; its holder keeps it"),
+    command(KONDUCTOR_RESUME, "resume", "End a pause, also one that failures have caused"),
     command(KONDUCTOR_DELETE, "delete", "Delete a lease"),
 };
 constexpr auto command_list = pointers(commands);
@@ -182,6 +184,7 @@ constexpr konductor_kind lease =
         .claim(names("LeaseRequest", "leaserequests", "leaserequest"),
                "A LeaseRequest asks for a Lease, in the name of one workload, and holds it once it is granted.")
         .primitive_field("lease")
+        .traits(KONDUCTOR_COUNTS_FAILURES | KONDUCTOR_PAUSES)
         .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
         .spec(spec_schema)
         .status(status_schema)

@@ -92,7 +92,7 @@ constexpr konductor_kind once =
         .primitive_field("once")
         .identity_field("key")
         .since_field("since")
-        .traits(KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS)
+        .traits(KONDUCTOR_HOLDERS_REPORT | KONDUCTOR_ALWAYS_WAITS | KONDUCTOR_COUNTS_FAILURES)
         .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
         .spec(spec_schema)
         .status(status_schema)

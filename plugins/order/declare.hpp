@@ -8,7 +8,7 @@
 #include <array>
 #include <string_view>
 
-/// The fields and flags by which a kind lets users change the order of its claims.
+/// The fields and flags by which a kind lets users change the order of its claims, or stop their queue.
 namespace konductor::order {
 
 // clang-tidy takes template arguments that are references for parentheses.
@@ -41,5 +41,8 @@ inline constexpr konductor_flag aging_flag =
 inline constexpr konductor_flag max_priority_flag =
     plugin::integer_flag("max-priority", "N", "Highest priority that a claim can ask for; aging can raise it further",
                          "spec.maxPriority", -priority_bound, priority_bound);
+inline constexpr konductor_flag pause_after_flag = plugin::integer_flag(
+    "pause-after-failures", "N", "Pause when N holders in a row have failed, until `resume` (default 0: never)",
+    "spec.pauseAfterFailures", 0, 1'000'000);
 
 }  // namespace konductor::order

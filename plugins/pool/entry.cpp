@@ -85,6 +85,7 @@ constexpr konductor_kind pool =
         .primitive_field("pool")
         .units_field("count")
         .gives("item")
+        .traits(KONDUCTOR_COUNTS_FAILURES)
         .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
         .spec(spec_schema)
         .status(status_schema)

@@ -74,6 +74,7 @@ constexpr konductor_kind rwlock = Kind(KONDUCTOR_MODE_GRANTED)
                                              "An RWLockClaim asks to read or to write, in the name of one workload, "
                                              "and holds the RWLock once it is granted.")
                                       .primitive_field("rwLock")
+                                      .traits(KONDUCTOR_COUNTS_FAILURES)
                                       .sees(KONDUCTOR_SEES_FIRST_OF_EACH)
                                       .status(status_schema)
                                       .claim_spec(claim_schema)

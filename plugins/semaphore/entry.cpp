@@ -63,10 +63,16 @@ constexpr konductor_flag order_flag =
     string_flag("order", "ORDER",
                 "Age (default), or Turns: the key with the fewest permits is next; --per-key is then 1 by default",
                 "spec.perKey.order");
-constexpr konductor_flag create_flags[] = {required(limit_flag), per_key_flag,      when_busy_flag,
-                                           order_flag,           order::aging_flag, order::max_priority_flag};
-constexpr konductor_flag set_flags[] = {limit_flag, per_key_flag,      when_busy_flag,
-                                        order_flag, order::aging_flag, order::max_priority_flag};
+constexpr konductor_flag create_flags[] = {
+    required(limit_flag),     per_key_flag,           when_busy_flag, order_flag, order::aging_flag,
+    order::max_priority_flag, order::pause_after_flag};
+constexpr konductor_flag set_flags[] = {limit_flag,
+                                        per_key_flag,
+                                        when_busy_flag,
+                                        order_flag,
+                                        order::aging_flag,
+                                        order::max_priority_flag,
+                                        order::pause_after_flag};
 
 constexpr konductor_command commands[] = {
     command(KONDUCTOR_ACQUIRE, "acquire", "Take permits, and keep them until they are released", claim_flags),
@@ -78,6 +84,8 @@ constexpr konductor_command commands[] = {
     command(KONDUCTOR_LIST, "list", "List semaphores"),
     command(KONDUCTOR_CREATE, "create", "Create a semaphore", create_flags),
     command(KONDUCTOR_SET, "set", "Change a semaphore, such as its limit", set_flags),
+    command(KONDUCTOR_PAUSE, "pause", "Grant nothing until the semaphore is resumed; holders keep their permits"),
+    command(KONDUCTOR_RESUME, "resume", "End a pause, also one that failures have caused"),
     command(KONDUCTOR_DELETE, "delete", "Delete a semaphore"),
 };
 constexpr auto command_list = pointers(commands);
@@ -149,7 +157,8 @@ bool is_trial(const Claim& claim) {
 
 bool is_waiting_reason(std::string_view reason) {
   return reason == waiting || reason == key_busy || reason == paused || reason == exceeds_limit ||
-         reason == key_paused || reason == announced || reason == order_unknown;
+         reason == key_paused || reason == announced || reason == order_unknown || reason == KONDUCTOR_PAUSED_BY_USER ||
+         reason == KONDUCTOR_PAUSED_AFTER_FAILURES;
 }
 
 /// Returns a KeyIn for each claim, or an empty list if keys do not matter, which saves the cost. Even without perKey,
@@ -349,7 +358,7 @@ constexpr konductor_kind semaphore =
         .primitive_field("semaphore")
         .units_field("permits")
         .identity_field("key")
-        .traits(KONDUCTOR_ORDERS_WORK | KONDUCTOR_LIMITS_STARTS)
+        .traits(KONDUCTOR_ORDERS_WORK | KONDUCTOR_LIMITS_STARTS | KONDUCTOR_COUNTS_FAILURES | KONDUCTOR_PAUSES)
         .sees(KONDUCTOR_SEES_FIRST)
         .spec(spec_schema)
         .status(status_schema)
@@ -365,4 +374,4 @@ constexpr konductor_kind semaphore =
 }  // namespace
 }  // namespace konductor::semaphore
 
-KONDUCTOR_PLUGIN("semaphore", "0.7.0", 4, &konductor::semaphore::semaphore);  // 4: the oldest ABI minor it runs on
+KONDUCTOR_PLUGIN("semaphore", "0.8.0", 7, &konductor::semaphore::semaphore);  // 7: the oldest ABI minor it runs on

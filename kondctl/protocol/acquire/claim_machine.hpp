@@ -62,6 +62,7 @@ struct ClaimOutcome {
     bool outlasts_command = false;        // this process has not taken the grant, and releases it only if it is lost
     std::optional<core::Schedule> schedule = {};
     std::string resource_version = {};  // of the claim, when the grant was seen
+    bool takes_outcome = false;         // see core::reports_outcome_annotation
   };
   std::optional<Grant> grant = std::nullopt;
   bool is_done_already = false;    // no grant, because somebody else has done the work

@@ -22,7 +22,8 @@ ExistingClaim evaluate_existing(const nlohmann::json& object, const ClaimSnapsho
                         "its own claim",
                         kube::to_string(claim.metadata.name), other)};
   }
-  if (request.counts_once) return {Use::adopt, {}, {}};  // its name is random, so this process created it
+  if (claim.awaits_record()) return {Use::adopt, {}, {}};  // GrantWait replaces it once the operator has ended it
+  if (request.counts_once) return {Use::adopt, {}, {}};    // its name is random, so this process created it
   // An earlier process may have used this consumed grant. So a crash can waste a grant, but never uses it twice.
   if (claim.is_used_up()) return {Use::replace, {}, {}};
   const std::string differs = difference(object, request);

@@ -87,7 +87,7 @@ GrantWait::Next GrantWait::resume(const MachineEvent& event) {
   if (received != nullptr) return on_response(*received);
   const auto update = context_.on_watch_event(watch_, event);
   if (!update) return {};
-  if (!update->object) return claim_was_deleted(context_.request);
+  if (!update->object) return view().claim.awaits_record() ? Next{Recreate{}} : claim_was_deleted(context_.request);
   context_.delay.reset();
   const auto seen = parse_claim_snapshot(*update->object, *context_.request.kind);
   return seen ? observe(*seen, std::nullopt) : Next{};
@@ -316,6 +316,7 @@ GrantWait::Next GrantWait::on_revocation() {
 /// The claim is not found. The operator deletes consumed grants, so this process may have missed its grant.
 GrantWait::Next GrantWait::on_gone() {
   const ClaimRequest& request = context_.request;
+  if (view().claim.awaits_record()) return Recreate{};  // the operator has counted the failure of an earlier process
   if (request.counts_once)
     return GiveUp{{ExitCode::unreachable, "the claim was gone before kondctl saw the operator's answer"}};
   if (!request.kind->consumes() || !request.wait) return claim_was_deleted(request);
@@ -407,7 +408,8 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
                    .watch = watch_.id(),
                    .given = claim.status.given,
                    .outlasts_command = claim_.found_holding && outlasts_command(view(), context_.request),
-                   .resource_version = claim.metadata.resource_version};
+                   .resource_version = claim.metadata.resource_version,
+                   .takes_outcome = claim.status.takes_outcome};
   return outcome;
 }
 

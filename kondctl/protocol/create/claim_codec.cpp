@@ -2,6 +2,7 @@
 
 #include "core/model/confirmation.hpp"
 #include "core/model/user_annotation.hpp"
+#include "core/model/work_result.hpp"
 #include "kondctl/protocol/create/claim_host.hpp"
 #include "kondctl/protocol/create/enclosing.hpp"
 #include "kondctl/protocol/create/holder_note.hpp"
@@ -119,6 +120,7 @@ json compose_claim(const ClaimRequest& request, kube::WallTime requested_at) {
   if (request.is_after_opening) object["metadata"]["annotations"][core::after_opening_annotation] = "true";
   // This annotation repeats spec.renewTime, which a new claim does not have yet.
   if (request.confirms_grant) object["metadata"]["annotations"][core::confirms_annotation] = core::confirms_value("");
+  if (request.reports_outcome) object["metadata"]["annotations"][core::reports_outcome_annotation] = "true";
   if (!request.process.empty()) object["metadata"]["labels"][process_label] = request.process;
   if (!request.mark.socket.empty()) {
     object["metadata"]["labels"][network_label] = request.mark.network;

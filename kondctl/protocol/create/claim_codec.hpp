@@ -77,6 +77,7 @@ struct ClaimRequest {
   bool is_after_opening = false;   // see core::after_opening_annotation
   bool tries_once = false;         // --wait --timeout 0: `wait` is false, and "not now" counts as a timeout
   bool confirms_grant = false;     // promise to confirm a late grant: see core::confirms_annotation
+  bool reports_outcome = false;    // see core::reports_outcome_annotation
   bool starts_work = true;         // false: no work follows the grant, so even an old grant is good
   bool counts_once = false;        // reports spent units: a second claim could count them twice
   bool keeps_denied_claim = true;  // without `wait`: keep a denied claim, so that `status` can show why

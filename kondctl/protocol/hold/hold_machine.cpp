@@ -28,6 +28,8 @@ using nlohmann::json;
 constexpr std::uint64_t first_id = std::uint64_t{1} << 32U;
 // The pause between polls for a recorded outcome, while a watch that could be dead should show it.
 constexpr Duration watched_poll_pause = std::chrono::milliseconds{500};
+// After a failure kondctl waits this long for the operator to delete the claim, so that a retry finds the units free.
+constexpr Duration deletion_timeout = std::chrono::seconds{3};
 
 // Returns the timeout of an API request. It leaves time for retries within the TTL if the server does not respond.
 Duration request_timeout_for(Duration limit, Duration ttl) {
@@ -71,16 +73,19 @@ HoldStep HoldMachine::resume(const MachineEvent& event, Now now) {
   return std::exchange(state_.step, {});
 }
 
-void HoldMachine::release(MonoTime until, bool succeeded) {
-  if (!held_.kind->holders_report || stage_ != Stage::holding) return begin_release(until, /*outcome=*/nullptr);
-  if (!succeeded) return begin_release(until, core::work_failed);
-  begin_release(std::max(until, renewals_.lost_at()), core::work_succeeded);
+void HoldMachine::release(MonoTime until, core::WorkResult result) {
+  if (stage_ != Stage::holding) result = core::WorkResult::unknown;
+  if (held_.kind->holders_report && result == core::WorkResult::succeeded) until = std::max(until, renewals_.lost_at());
+  // The deletion of a revoked claim does not mean a success.
+  const bool takes_outcome = held_.grant.takes_outcome && !is_revoked_;
+  begin_release(until, core::outcome_to_report(*held_.kind, takes_outcome, result));
 }
 
 void HoldMachine::give_back(MonoTime until) {
   // An adopted grant is not reported as unused, because an earlier process of this holder may have worked under it.
   const bool reports_unused = held_.kind->reports_unused_grants && !held_.grant.adopted;
-  begin_release(until, reports_unused ? core::grant_unused : nullptr);
+  if (!reports_unused) return release(until);
+  begin_release(until, core::grant_unused);
 }
 
 void HoldMachine::begin_release(MonoTime until, const char* outcome) {
@@ -167,16 +172,22 @@ void HoldMachine::on_report(Operation op, const Result<json>& response) {
     version_ = claim.metadata.resource_version;
     return release_.slot.plan(Operation::report, now);
   }
+  if (claim.spec.outcome == core::work_unknown) return withdraw();  // the operator has nothing to count
   if (!release_.is_reported) {
     // The outcome is on the claim. A new deadline begins, within which the operator should record the outcome.
     release_.is_reported = true;
-    release_.until = now + state_.settings.reply_timeout;
+    release_.until = now + (awaits_deletion() ? deletion_timeout : state_.settings.reply_timeout);
     state_.delay.reset();
   }
   release_.problem = "no operator has answered yet";
   // The operator records the outcome and then ends the claim. So a claim that still holds is not recorded yet.
   if (!claim.awaits_record()) return withdraw();
   release_.slot.plan(Operation::refresh, now + (watch_.is_running() ? watched_poll_pause : state_.delay.next()));
+}
+
+/// Returns whether the operator itself deletes the claim after the report.
+bool HoldMachine::awaits_deletion() const {
+  return held_.kind->host_takes_outcomes() && release_.outcome != core::grant_unused;
 }
 
 void HoldMachine::withdraw() {
@@ -201,6 +212,7 @@ void HoldMachine::retry_report(const Error& error) {
 
 /// Only a success must be recorded. After failed work, the next holder runs the work in any case.
 void HoldMachine::on_report_failed(const Error& error) {
+  if (awaits_deletion() && error.code == Errc::not_found) return finish({});
   if (release_.outcome == core::work_succeeded || release_.is_reported) return finish(error.detail);
   if (release_.outcome == core::grant_unused)
     state_.note(fmt::format("the claim {} counts as used, although no work has begun: {}", kube::to_string(held_.claim),
@@ -304,6 +316,7 @@ void HoldMachine::lose(ClaimLoss loss) {
   if (stage_ != Stage::holding) return;
   stage_ = Stage::lost;
   is_over_ = loss.is_over;
+  is_revoked_ = loss.is_planned;
   watch_.drop();
   renewals_.slot().clear();
   refresh_.clear();

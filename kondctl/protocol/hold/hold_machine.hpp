@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/work_result.hpp"
 #include "kondctl/protocol/hold/held_claim.hpp"
 #include "kondctl/protocol/hold/renewals.hpp"
 #include "kondctl/protocol/machine/deadlines.hpp"
@@ -18,9 +19,9 @@ class HoldMachine {
   HoldMachine(HeldClaim held, const MachineSettings& settings, MonoTime now);
 
   [[nodiscard]] HoldStep resume(const MachineEvent& event, Now now);
-  /// Starts the release in the next resume(), and retries until `until`. If the kind wants to know whether the work has
-  /// `succeeded`, that is first written to spec.outcome. A success is retried for as long as the claim lasts.
-  void release(MonoTime until, bool succeeded = false);
+  /// Starts the release in the next resume(), and retries until `until`. If the kind wants to know the result, that is
+  /// first written to spec.outcome. Such a report of a success is retried for as long as the claim lasts.
+  void release(MonoTime until, core::WorkResult result = core::WorkResult::unknown);
   /// Like release(), if no work has begun. Reports no failure, but "unused" if the kind wants to know that.
   void give_back(MonoTime until);
   [[nodiscard]] MonoTime lost_at() const { return renewals_.lost_at(); }
@@ -49,6 +50,7 @@ class HoldMachine {
   void on_renewal(const Result<nlohmann::json>& response, MonoTime sent);
   void on_refresh(const Result<nlohmann::json>& response);
   void on_report(Operation op, const Result<nlohmann::json>& response);
+  [[nodiscard]] bool awaits_deletion() const;
   void retry_report(const Error& error);
   void on_report_failed(const Error& error);
   void withdraw();
@@ -73,7 +75,8 @@ class HoldMachine {
   HoldState state_;
   Stage stage_ = Stage::holding;
   bool is_over_ = false;  // there is nothing to release: the claim has ended, or it outlasts the command
-  std::string version_;   // the claim's last known resourceVersion, the precondition of a report; may be empty
+  bool is_revoked_ = false;
+  std::string version_;  // the claim's last known resourceVersion, the precondition of a report; may be empty
   Renewals renewals_;
   WatchTracker watch_;
   RequestSlot refresh_;

@@ -19,7 +19,7 @@ HoldingSessionStep HoldingSession::resume(const MachineEvent& event, Now now) {
       }
       notices.push_back(std::move(notice));
     }
-    if (next.release) claims_.release(next.release->until, next.release->end.has_begun, next.release->end.succeeded);
+    if (next.release) claims_.release(next.release->until, next.release->end.has_begun, next.release->end.result);
     return next.wake_at;
   };
   // This comes first, so that claims_.resume() already sends the release. `end_` stays set, which is harmless: the

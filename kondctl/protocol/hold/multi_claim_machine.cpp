@@ -72,11 +72,11 @@ MultiClaimStep MultiClaimMachine::resume(const MachineEvent& event, Now now) {
   return std::exchange(step_, {});
 }
 
-void MultiClaimMachine::release(MonoTime until, bool has_begun, bool succeeded) {
+void MultiClaimMachine::release(MonoTime until, bool has_begun, core::WorkResult result) {
   for (auto& [required, attempt] : parts_) {
     if (!attempt.holding) continue;
     if (has_begun || !required.request.kind->reports_unused_grants) {
-      attempt.holding->release(until, succeeded);
+      attempt.holding->release(until, result);
     } else {
       attempt.holding->give_back(until);
     }

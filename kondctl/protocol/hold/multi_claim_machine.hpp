@@ -50,7 +50,7 @@ class MultiClaimMachine {
 
   [[nodiscard]] MultiClaimStep resume(const MachineEvent& event, Now now);
   /// Releases all claims in the next resume(), as HoldMachine does. `has_begun`: the work was started.
-  void release(MonoTime until, bool has_begun, bool succeeded);
+  void release(MonoTime until, bool has_begun, core::WorkResult result);
 
   [[nodiscard]] const std::vector<GrantedClaim>& granted() const { return granted_; }  // empty until all are granted
   /// Returns the claim that the work waits for at the moment, or null.

@@ -97,7 +97,9 @@ void RunMachine::on(const HoldNotice& notice) {
 void RunMachine::on(const CommandNotStarted& event) {
   if (stage_ == Stage::releasing) return;
   step_.errors.push_back(event.why);
-  release({.has_begun = false}, event.code);
+  const bool cannot_run = event.code != lost_code;
+  release({.result = cannot_run ? core::WorkResult::failed : core::WorkResult::unknown, .has_begun = false},
+          event.code);
 }
 
 void RunMachine::on(const CommandEnded& event) {
@@ -404,7 +406,8 @@ void RunMachine::finish(bool may_be_killed_by_guard) {
   }
   const bool has_lost_output = has_stopped_reader_ && first_end_->code == 0;
   const int code = has_lost_output ? static_cast<int>(ExitCode::failed) : first_end_->code;
-  release({.succeeded = !was_told_to_end_ && code == 0}, code);
+  if (was_told_to_end_) return release({}, code);
+  release({.result = code == 0 ? core::WorkResult::succeeded : core::WorkResult::failed}, code);
 }
 
 void RunMachine::release(WorkEnded end, int code) {

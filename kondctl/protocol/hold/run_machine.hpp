@@ -62,7 +62,7 @@ struct SetGuardDeadline {
   MonoTime kill_at;  // the watchdog process (GroupGuard) kills the command then, unless this is extended
 };
 struct ReleaseClaim {
-  WorkEnded end;  // succeeded: exit code 0, and neither the command nor a reader of its output was told to end
+  WorkEnded end;  // unknown if the command or a reader of its output was told to end
   int code = 0;   // the exit code after the release
 };
 /// Exit without a release, or without waiting for it to finish.

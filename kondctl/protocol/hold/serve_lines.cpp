@@ -45,7 +45,7 @@ ServeLine parse_serve_line(std::string_view text) {
   if (line->contains("args")) return parse_begin(id, *line);
   const json& end_value = line->at("end");
   const auto end = end_value.is_string() ? parse_stdio_line(end_value.get<std::string>()) : std::nullopt;
-  if (!end) return RejectedLine{id, R"(end must be "release" or "succeeded")"};
+  if (!end) return RejectedLine{id, R"(end must be "release", "succeeded" or "failed")"};
   return EndCall{id, *end};
 }
 

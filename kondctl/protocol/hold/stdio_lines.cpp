@@ -73,8 +73,10 @@ std::optional<WorkEnded> parse_stdio_line(std::string_view line) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";  // .NET and PowerShell begin a stream with it
   if (line.starts_with(byte_order_mark)) line.remove_prefix(byte_order_mark.size());
   const std::string command = kube::in_lower_case(kube::trimmed(line));
-  if (command != "release" && command != "succeeded") return std::nullopt;
-  return WorkEnded{/*succeeded=*/command == "succeeded"};
+  if (command == "succeeded") return WorkEnded{core::WorkResult::succeeded};
+  if (command == "failed") return WorkEnded{core::WorkResult::failed};
+  if (command == "release") return WorkEnded{};
+  return std::nullopt;
 }
 
 void StdioBacklog::add(nlohmann::json fields, MonoTime now) {

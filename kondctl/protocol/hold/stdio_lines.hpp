@@ -30,7 +30,8 @@ struct CallOutcome {
 [[nodiscard]] nlohmann::json line_fields(const Note& note);
 [[nodiscard]] nlohmann::json line_fields(const CallOutcome& outcome);
 
-/// Parses the input "release" or "succeeded", ignoring case and surrounding blanks. Returns nothing for other input.
+/// Parses the input "release", "succeeded" or "failed", ignoring case and surrounding blanks. Returns nothing for other
+/// input.
 [[nodiscard]] std::optional<WorkEnded> parse_stdio_line(std::string_view line);
 
 /// Output lines that the parent has not read yet. The backlog stays small: a new line replaces the last line if both

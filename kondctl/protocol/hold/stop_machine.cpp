@@ -60,7 +60,7 @@ void StopMachine::on(const WorkEnded& event) {
   const bool holds = last_.allows_work();
   has_ended_ = true;
   const Duration timeout = holds ? release_timeout : timeout_after_loss;
-  const WorkEnded end{.succeeded = holds && event.succeeded, .has_begun = event.has_begun};
+  const WorkEnded end{.result = holds ? event.result : core::WorkResult::unknown, .has_begun = event.has_begun};
   step_.release = StopStep::Release{now_ + timeout, end};
 }
 

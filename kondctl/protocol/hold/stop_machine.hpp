@@ -1,5 +1,6 @@
 #pragma once
 
+#include "core/model/work_result.hpp"
 #include "kondctl/protocol/hold/granted_claims.hpp"
 #include "kondctl/protocol/hold/held_claim.hpp"
 
@@ -30,7 +31,7 @@ struct ClaimRenewed {
   MonoTime lost_at;
 };
 struct WorkEnded {
-  bool succeeded = false;
+  core::WorkResult result = core::WorkResult::unknown;
   bool has_begun = true;
 };
 using StopEvent = std::variant<Woken, ClaimRenewed, ClaimLoss, WorkEnded>;
@@ -56,7 +57,7 @@ struct HoldNotice {
 struct StopStep {
   struct Release {
     MonoTime until;
-    WorkEnded end;  // no success if the work was told to stop
+    WorkEnded end;  // unknown if the work was told to stop
   };
   std::vector<HoldNotice> notices;
   std::optional<Release> release;

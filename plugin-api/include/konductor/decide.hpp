@@ -82,6 +82,11 @@ class Input {
   [[nodiscard]] const konductor_partition& partition(std::size_t index) const noexcept {
     return input_->partitions[index];
   }
+  /// For kinds with KONDUCTOR_COUNTS_FAILURES. Since minor 7.
+  [[nodiscard]] std::int64_t failures_in_a_row() const noexcept {
+    constexpr std::size_t end = offsetof(konductor_input, failures_in_a_row) + sizeof(std::int64_t);
+    return input_->struct_size < end ? 0 : input_->failures_in_a_row;
+  }
   [[nodiscard]] std::size_t observed_count() const noexcept { return input_->observed_count; }
   [[nodiscard]] const konductor_observed& observed(std::size_t index) const noexcept {
     return *input_->observed[index];

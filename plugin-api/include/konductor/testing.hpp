@@ -32,6 +32,7 @@ class World {
   std::string status = "{}";                 // JSON; apply() merges into it
   std::int64_t now = 1'800'000'000'000'000;  // microseconds; only the test moves it
   std::uint32_t max_grants = 128;
+  std::int64_t failures_in_a_row = 0;
   std::string primitive_name = "test";  // also its UID
   std::string namespace_name = "default";
   std::int64_t generation = 1;
@@ -142,6 +143,7 @@ std::int32_t World::with_input(const std::vector<const TestClaim*>& order, Call 
   konductor_input input{};
   input.struct_size = sizeof(input);
   input.max_grants = max_grants;
+  input.failures_in_a_row = failures_in_a_row;
   input.namespace_name = str(namespace_name);
   input.name = str(primitive_name);
   input.uid = str(primitive_name);

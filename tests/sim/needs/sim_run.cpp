@@ -77,7 +77,7 @@ bool SimRun::resume(const kondctl::MachineEvent& event, kube::Now now, kondctl::
   if (ends_at_ && (now.mono >= *ends_at_ || !may_work)) {
     ends_at_.reset();
     work_.ended = world_.wall();
-    tenure_.release({.succeeded = true});
+    tenure_.release({.result = core::WorkResult::succeeded});
     next.wake_at = now.mono;
   }
   if (const auto watch = std::exchange(next.watch, std::nullopt)) lanes_[watch->lane].watch(*watch);

@@ -39,7 +39,10 @@ enum {
    * With one flag that is bound to a string in a list's elements, "spec.resets[].key", it resets single values. It adds
    * an element for each value, with the time in `since_field`, and removes the elements that the operator has seen. It
    * refuses a value that the kind's facts call not available. The flag needs minor 4. */
-  KONDUCTOR_RESET = 17
+  KONDUCTOR_RESET = 17,
+  /* For kinds with KONDUCTOR_PAUSES. Since minor 7. */
+  KONDUCTOR_PAUSE = 18, /* sets spec.pause; with --wait it then waits until no claim holds */
+  KONDUCTOR_RESUME = 19 /* ends each pause, and resets the count of failures */
 };
 
 /* FROZEN. A flag of a command, bound to a field of the schema: "--permits" to "spec.permits". A boolean flag that is

@@ -139,8 +139,20 @@ enum {
    * plugin has the same kind in the same group, that plugin stays in use, and the host refuses this one if all of its
    * kinds yield. If both kinds yield, the order of the directories decides. kondctl loads all plugins for each command
    * of such a kind. */
-  KONDUCTOR_YIELDS_NAME = 64
+  KONDUCTOR_YIELDS_NAME = 64,
+  /* Since minor 7; not with `use_within`. The host learns how each holder's work has ended, from kondctl, the SDKs,
+   * Jobs and Pods. It counts the holders that have failed in a row, shows them in status.failures, and passes their
+   * number to decide. A failed holder has the `outcome` "Failed", and holds until the host has counted and deleted its
+   * claim. With KONDUCTOR_HOLDERS_REPORT, decide still finishes the claim. */
+  KONDUCTOR_COUNTS_FAILURES = 128,
+  /* Since minor 7; needs KONDUCTOR_COUNTS_FAILURES. The host adds spec.pause and spec.pauseAfterFailures to the
+   * primitive. During a pause `max_grants` is 0, only a holder that hands over can be revoked, and the host gives
+   * waiting claims one of the two reasons below. */
+  KONDUCTOR_PAUSES = 256
 };
+
+#define KONDUCTOR_PAUSED_BY_USER "PausedByUser"
+#define KONDUCTOR_PAUSED_AFTER_FAILURES "PausedAfterFailures"
 
 /* FROZEN. An optional ability of a kind. A host ignores extensions that it does not know, so a kind that requires one
  * must require its minor. The name begins with a domain, and says which struct `data` points to. Since minor 4. */

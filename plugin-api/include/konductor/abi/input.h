@@ -50,7 +50,8 @@ typedef struct konductor_claim {
   int64_t completion_index;      /* of an Indexed Job; reserved: not filled by this host, -1 */
   /* Since minor 3, for kinds with KONDUCTOR_HOLDERS_REPORT. How the holder's work has ended: "Succeeded" or "Failed".
    * Absent while it works. A claim with an outcome holds until decide gives it the verdict KONDUCTOR_FINISH.
-   * Since minor 4, for kinds with KONDUCTOR_HEARS_UNUSED: "Unused". `units` is then what the claim had asked for. */
+   * Since minor 4, for kinds with KONDUCTOR_HEARS_UNUSED: "Unused". `units` is then what the claim had asked for.
+   * Since minor 7, for kinds with KONDUCTOR_COUNTS_FAILURES: "Succeeded", "Failed" or "Unknown", if it was reported. */
   konductor_str outcome;
   const konductor_value* fields; /* one for each declared claim field, in the order of the declaration */
   size_t field_count;
@@ -125,6 +126,9 @@ typedef struct konductor_input {
   uint32_t padding;
   const konductor_partition* partitions; /* their units are part of `left_out_units` */
   size_t partition_count;
+  /* Since minor 7, for kinds with KONDUCTOR_COUNTS_FAILURES. How many holders have failed since the last success,
+   * including those that the host stores with this decision. 0 in kondctl. */
+  int64_t failures_in_a_row;
 } konductor_input;
 
 #endif

@@ -59,7 +59,7 @@ bool JointWorld::resume(const MachineEvent& event, Now time, MachineStep& step) 
     term = next.granted;
     record("start");
     after(work_time, [this] {
-      machine_->release(now() + seconds{5}, work_begins, true);
+      machine_->release(now() + seconds{5}, work_begins, core::WorkResult::succeeded);
       tell(Woken{});
     });
   }

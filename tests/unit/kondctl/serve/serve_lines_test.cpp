@@ -19,7 +19,8 @@ std::vector<std::string> read_served(const std::string& input, std::size_t piece
     for (const ServeLine& line : reader.feed(input.substr(std::min(at, input.size()), piece))) {
       if (const auto* one = std::get_if<BeginCall>(&line))
         all.push_back(nlohmann::json::array({one->id, one->args, one->with, one->callers}).dump());
-      if (const auto* one = std::get_if<EndCall>(&line)) all.emplace_back(one->end.succeeded ? "succeeded" : "release");
+      if (const auto* one = std::get_if<EndCall>(&line))
+        all.emplace_back(one->end.result == core::WorkResult::succeeded ? "succeeded" : "release");
       if (const auto* one = std::get_if<RejectedLine>(&line)) all.push_back(one->why);
     }
   }

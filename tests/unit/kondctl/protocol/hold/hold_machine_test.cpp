@@ -49,7 +49,7 @@ class HoldWorld : public DialogueWorld {
     at(delay, [this, succeeded] { give_back(seconds{10}, succeeded); });
   }
   void give_back(Duration patience, bool succeeded = false) {
-    machine_->release(now() + patience, succeeded);
+    machine_->release(now() + patience, succeeded ? core::WorkResult::succeeded : core::WorkResult::failed);
     tell(Woken{});
   }
   void set_status(const json& status) {

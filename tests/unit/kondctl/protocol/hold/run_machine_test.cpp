@@ -34,7 +34,9 @@ std::string words_for(const RunAction& action, MonoTime since) {
   if (const auto* one = std::get_if<SetGuardDeadline>(&action)) return "guard " + span(one->kill_at);
   const auto* one = std::get_if<ReleaseClaim>(&action);
   if (one == nullptr) return "exit";
-  return one->end.succeeded ? "succeeded" : (one->end.has_begun ? "release " : "unused ") + std::to_string(one->code);
+  return one->end.result == core::WorkResult::succeeded
+             ? "succeeded"
+             : (one->end.has_begun ? "release " : "unused ") + std::to_string(one->code);
 }
 
 using AnyEvent = std::variant<Woken, ClaimRenewed, ClaimLoss, CommandNotStarted, CommandEnded, SignalReceived>;

@@ -151,7 +151,8 @@ class Play {
         deliver(signal->only_first ? first_pid : -first_pid, signal->number);
       if (const auto* signal = std::get_if<SignalProcess>(&action)) deliver(signal->pid, signal->number);
       if (const auto* release = std::get_if<ReleaseClaim>(&action))
-        record(release->end.succeeded ? "success" : fmt::format("release {}", release->code));
+        record(release->end.result == core::WorkResult::succeeded ? "success"
+                                                                  : fmt::format("release {}", release->code));
       if (const auto* exit = std::get_if<Exit>(&action)) record(fmt::format("exit {}", exit->code));
       is_over_ = is_over_ || std::holds_alternative<Exit>(action);
       if (std::holds_alternative<ReleaseClaim>(action)) {

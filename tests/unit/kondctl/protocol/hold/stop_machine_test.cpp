@@ -40,7 +40,8 @@ std::vector<std::string> words_of(const StopStep& step) {
     if (notice.allows_work()) word += fmt::format(" {:g}", second_of(notice.times.terminate));
     if (notice.state != HoldNotice::State::overdue) word += fmt::format(" by {:g}", second_of(notice.times.kill));
   }
-  if (step.release) words.emplace_back(step.release->end.succeeded ? "succeeded" : "release");
+  if (step.release)
+    words.emplace_back(step.release->end.result == core::WorkResult::succeeded ? "succeeded" : "release");
   return words;
 }
 
@@ -60,7 +61,7 @@ class StdioHolder : public testing::Test {
 TEST_F(StdioHolder, moves_both_times_with_a_renewal_and_releases_when_the_work_has_ended) {
   EXPECT_THAT(tell(ClaimRenewed{at(80)}, 20), ElementsAre("renewed 69 by 79"));
   EXPECT_THAT(tell(Woken{}, 68), IsEmpty());
-  EXPECT_THAT(tell(WorkEnded{true}, 68), ElementsAre("succeeded"));
+  EXPECT_THAT(tell(WorkEnded{core::WorkResult::succeeded}, 68), ElementsAre("succeeded"));
   EXPECT_THAT(tell(WorkEnded{}, 99), IsEmpty());
   EXPECT_EQ(last.message, "");
 }
@@ -70,7 +71,7 @@ TEST_F(StdioHolder, reports_a_loss_in_time_and_never_takes_it_back) {
   EXPECT_THAT(tell(ClaimRenewed{at(110)}, 50), IsEmpty());
   EXPECT_THAT(tell(Woken{}, 59), ElementsAre("overdue"));
   EXPECT_THAT(tell(ClaimLoss{"expired", at(60)}, 60), IsEmpty());
-  EXPECT_THAT(tell(WorkEnded{true}, 500), ElementsAre("release"));
+  EXPECT_THAT(tell(WorkEnded{core::WorkResult::succeeded}, 500), ElementsAre("release"));
   EXPECT_THAT(last.message, testing::HasSubstr("could not be renewed"));
 }
 
@@ -79,7 +80,7 @@ TEST_F(StdioHolder, believes_the_clock_before_an_answer_that_waited_during_a_fre
 }
 
 TEST_F(StdioHolder, records_no_success_and_sends_no_signal_for_work_that_ended_during_a_freeze) {
-  EXPECT_THAT(tell(WorkEnded{true}, 70), ElementsAre("lost by 59", "release"));
+  EXPECT_THAT(tell(WorkEnded{core::WorkResult::succeeded}, 70), ElementsAre("lost by 59", "release"));
 }
 
 TEST_F(StdioHolder, leaves_no_time_if_the_claim_was_deleted) {
@@ -141,8 +142,9 @@ TEST(StopMachine, promises_no_time_beyond_the_claim_and_is_overdue_before_its_en
 
 TEST(StdioLines, are_read_as_programs_write_them) {
   for (const char* line : {"succeeded", "Succeeded\r", "  SUCCEEDED\t", "\xEF\xBB\xBFsucceeded"})
-    EXPECT_TRUE(parse_stdio_line(line).value_or(WorkEnded{false}).succeeded) << line;
-  EXPECT_FALSE(parse_stdio_line("release\r").value_or(WorkEnded{true}).succeeded);
+    EXPECT_EQ(parse_stdio_line(line).value().result, core::WorkResult::succeeded) << line;
+  EXPECT_EQ(parse_stdio_line("release\r").value().result, core::WorkResult::unknown);
+  EXPECT_EQ(parse_stdio_line("Failed").value().result, core::WorkResult::failed);
   for (const char* line : {"", "failed", "not succeeded", "release now"}) EXPECT_FALSE(parse_stdio_line(line)) << line;
 }
 
