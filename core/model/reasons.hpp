@@ -221,8 +221,8 @@ inline constexpr const char* renewed_reason = "Renewed";
 inline constexpr const char* holder_expired = "HolderExpired";
 inline constexpr const char* pod_still_running_reason = "PodStillRunning";
 
-/// Warning: The last three or more holders [have failed](docs/failures.md), or the last holder of a Once has failed.
-/// The message names them. The condition ends with the next success, or with `resume`.
+/// Warning: The last three or more holders [have failed](docs/failures.md), or the last attempt of work that must
+/// succeed once. The message names them. The condition ends with the next success, or with `resume`.
 inline constexpr const char* holders_failing = "HoldersFailing";
 inline constexpr const char* failed_in_a_row_reason = "FailedInARow";
 

@@ -1,6 +1,5 @@
 #include "kondctl/edits/pausing.hpp"
 
-#include "core/decision/holder_lines.hpp"
 #include "core/model/failures.hpp"
 #include "core/model/reasons.hpp"
 #include "kube/values/json_fields.hpp"
@@ -38,13 +37,13 @@ Drain drain_of(const json& primitive) {
   return paused != nullptr && kube::text_at(*paused, "status") == "True" ? Drain::complete : Drain::unconfirmed;
 }
 
-std::string remaining_holders(const json& primitive) {
+std::string remaining_holders(const json& primitive, std::size_t max_listed) {
   std::vector<std::string> names;
   if (const json* holders = kube::find_path(primitive, "status.holders"))
     for (const json& one : *holders)
       names.push_back(
           kube::one_line(kube::unless_empty(kube::text_at(one, "holder")).value_or(kube::text_at(one, "name"))));
-  return fmt::format("{}{}", fmt::join(names, ", "), names.size() < core::max_holder_lines ? "" : ", and perhaps more");
+  return fmt::format("{}{}", fmt::join(names, ", "), names.size() < max_listed ? "" : ", and perhaps more");
 }
 
 }  // namespace konductor::kondctl

@@ -4,6 +4,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <cstddef>
 #include <string>
 
 /// The patches of `pause` and `resume`, and the wait for the last holder.
@@ -22,7 +23,7 @@ enum class Drain {
 };
 [[nodiscard]] Drain drain_of(const nlohmann::json& primitive);
 
-/// Returns the holders in the primitive's status, separated by commas.
-[[nodiscard]] std::string remaining_holders(const nlohmann::json& primitive);
+/// Returns the holders in the primitive's status, separated by commas. The status has at most `max_listed`.
+[[nodiscard]] std::string remaining_holders(const nlohmann::json& primitive, std::size_t max_listed);
 
 }  // namespace konductor::kondctl

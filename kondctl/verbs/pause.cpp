@@ -1,4 +1,5 @@
 // The verbs pause and resume.
+#include "core/decision/holder_lines.hpp"
 #include "kondctl/edits/pausing.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/edit_output.hpp"
@@ -41,7 +42,8 @@ Result<json> change_primitive(Session& session, const Compose& compose) {
 std::string describe_wait(const Session& session, const json& primitive) {
   if (drain_of(primitive) == Drain::unconfirmed)
     return fmt::format("no operator has confirmed the pause of {}", subject_of_primitive(session));
-  return fmt::format("{} is still held by {}", subject_of_primitive(session), remaining_holders(primitive));
+  return fmt::format("{} is still held by {}", subject_of_primitive(session),
+                     remaining_holders(primitive, core::max_holder_lines));
 }
 
 /// Polls, and survives an outage of the API server, because the holders may need hours.

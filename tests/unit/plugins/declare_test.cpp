@@ -116,7 +116,9 @@ TEST_P(DeclaredKind, binds_flags_and_fields_to_declared_members) {
         command.action == KONDUCTOR_CREATE || command.action == KONDUCTOR_SET || command.action == KONDUCTOR_RESET;
     for (std::size_t j = 0; j < command.flag_count; ++j) {
       const std::string_view path = view(command.flags[j].path);
-      EXPECT_TRUE(of_primitive ? declared(kind_.spec_schema, path.substr(5)) : known_of_claim(path)) << path;
+      const bool is_of_host = path == "spec.pauseAfterFailures" && (kind_.traits & KONDUCTOR_PAUSES) != 0;
+      EXPECT_TRUE(of_primitive ? is_of_host || declared(kind_.spec_schema, path.substr(5)) : known_of_claim(path))
+          << path;
       EXPECT_LE(command.flags[j].minimum, command.flags[j].maximum);
     }
     for (std::size_t j = 0; j < command.fixed_count; ++j) {

@@ -127,7 +127,7 @@ TEST(LeasePlugin, says_nothing_where_the_spec_or_the_state_is_not_understood) {
 }
 
 TEST(LeasePlugin, needs_a_host_that_knows_successors) {
-  EXPECT_EQ(load(LEASE_SO).min_host_minor, 4U);
+  EXPECT_EQ(load(LEASE_SO).min_host_minor, 7U);
 }
 
 }  // namespace

@@ -145,7 +145,7 @@ TEST(StdioLines, are_read_as_programs_write_them) {
     EXPECT_EQ(parse_stdio_line(line).value().result, core::WorkResult::succeeded) << line;
   EXPECT_EQ(parse_stdio_line("release\r").value().result, core::WorkResult::unknown);
   EXPECT_EQ(parse_stdio_line("Failed").value().result, core::WorkResult::failed);
-  for (const char* line : {"", "failed", "not succeeded", "release now"}) EXPECT_FALSE(parse_stdio_line(line)) << line;
+  for (const char* line : {"", "broken", "not succeeded", "release now"}) EXPECT_FALSE(parse_stdio_line(line)) << line;
 }
 
 TEST(StdioLines, say_when_to_try_again_as_a_number) {
