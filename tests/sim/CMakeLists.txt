@@ -27,7 +27,7 @@ foreach(plugin ${simulated_plugins} assembly bookshelf budget market token-bucke
 endforeach()
 
 add_library(konductor_sim_world STATIC
-  attendance.cpp control_plane.cpp crew.cpp disturbances.cpp gathering.cpp liveness.cpp namespaces.cpp key_promises.cpp once_promises.cpp
+  attendance.cpp control_plane.cpp crew.cpp disturbances.cpp failure_promises.cpp gathering.cpp liveness.cpp namespaces.cpp key_promises.cpp once_promises.cpp
   oracle.cpp oracle_order.cpp oracle_users.cpp rate_promises.cpp round_oracle.cpp
   rounds.cpp scenario.cpp shrink.cpp sim_client.cpp sim_command.cpp sim_dialogue.cpp sim_elector.cpp sim_operator.cpp sim_watch.cpp simulation.cpp
   uncounted_work.cpp workers.cpp world.cpp)

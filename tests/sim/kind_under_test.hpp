@@ -63,6 +63,8 @@ struct KindUnderTest {
   /// Makes the checks that need the history of a world. May be absent.
   std::function<std::unique_ptr<Promises>(const World&, Oracle&)> promises;
 
+  /// Commands and Pods often fail, and a user resumes the primitive soon after it has paused.
+  bool has_failures = false;
   /// Never do two work at the same time, whatever its spec says.
   bool exclusive = false;
   /// So many of a thousand clients name a priority, from 1 to the highest.

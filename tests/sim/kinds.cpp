@@ -188,6 +188,16 @@ KindUnderTest keyed_semaphore_kind(const std::string& when_busy) {
   return kind;
 }
 
+KindUnderTest failing_semaphore_kind(std::int64_t limit) {
+  KindUnderTest kind = semaphore_kind();
+  kind.has_failures = true;
+  kind.promises = failure_promises;
+  kind.primitive_spec = [limit](std::int64_t permits) {
+    return Json{{"permits", permits}, {"pauseAfterFailures", limit}};
+  };
+  return kind;
+}
+
 KindUnderTest rwlock_kind() {
   KindUnderTest kind = plain_kind(konductor_sim_rwlock);
   kind.too_much = [](const Json&, const std::vector<Holding>& held) {
@@ -344,6 +354,8 @@ std::optional<KindUnderTest> kind_named(std::string_view name) {
   if (name == "keys") return keyed_semaphore_kind("Queue");
   if (name == "keep-newest") return keyed_semaphore_kind("KeepNewest");
   if (name == "replace") return keyed_semaphore_kind("Replace");
+  if (name == "failures") return failing_semaphore_kind(0);
+  if (name == "pauses") return failing_semaphore_kind(2);
   if (name == "rwlock") return rwlock_kind();
   if (name == "once") return once_kind();
   if (name == "pool") return pool_kind();

@@ -22,6 +22,8 @@ KindUnderTest semaphore_kind();
 KindUnderTest aging_semaphore_kind();
 /// The same, with a limit for each of three keys. `when_busy` is a value of spec.perKey.whenBusy.
 KindUnderTest keyed_semaphore_kind(const std::string& when_busy);
+/// The same, with holders that fail. `limit` is spec.pauseAfterFailures.
+KindUnderTest failing_semaphore_kind(std::int64_t limit);
 KindUnderTest rwlock_kind();
 KindUnderTest once_kind();
 KindUnderTest pool_kind();

@@ -306,7 +306,8 @@ void Oracle::check_denial(const Commit& commit) {
   const std::string uid = uid_of(*commit.before);
   const std::uint64_t asked = created_at_[uid];
   const bool other_life = history.specs.empty() || history.lives_since > asked;
-  if (!not_now || other_life || kind_.overdrawn || std::ranges::any_of(history.specs, [&](const ObjectPtr& one) {
+  if (!not_now || other_life || kind_.overdrawn || kind_.has_failures ||
+      std::ranges::any_of(history.specs, [&](const ObjectPtr& one) {
         return !kind_.readable(one->at("spec")) || kind_.never_fits(one->at("spec"), *commit.before);
       }))
     return;
@@ -344,11 +345,12 @@ void Oracle::on_freed(const Commit& commit, const std::string& to_phase) {
     ended_by_[uid] = {commit.actor, senders_step};
     check_stroke(commit, uid);
   }
-  if (to_phase.empty() && by_operator && was_held && !kind_.declaration.consumes())
+  const bool has_released = !kind_.declaration.holders_report && !text_in(claim, "spec", "outcome").empty();
+  if (to_phase.empty() && by_operator && was_held && !kind_.declaration.consumes() && !has_released)
     violated(commit, "the operator deletes a claim that holds");
   if (to_phase == "Denied" && was_held) violated(commit, "a claim that holds is denied");
   if (to_phase == "Denied") check_denial(commit);
-  if (!by_operator || dead) taken_.insert(uid);
+  if (!by_operator || dead || has_released) taken_.insert(uid);
   const bool by_kubernetes = commit.actor == namespace_controller || commit.actor == garbage_collector;
   if (by_kubernetes && was_held && !dead && claim.at("spec").contains("pod"))
     left_behind_[primitive_of(claim)].push_back(

@@ -35,6 +35,8 @@ class Promises {
 
 /// No key is granted after its success was reported, and only a recorded success makes a claim DoneAlready.
 std::unique_ptr<Promises> once_promises(const World& world, Oracle& oracle);
+/// Each failure counts once, and before its units are free. Nothing is granted after too many failures.
+std::unique_ptr<Promises> failure_promises(const World& world, Oracle& oracle);
 /// Grants and starts keep their bounds in every span of time, and each grant starts work at most once.
 std::unique_ptr<Promises> rate_promises(const World& world, Oracle& oracle);
 /// Only a newer claim of the same key and namespace supersedes a claim, and only as spec.perKey.whenBusy says.

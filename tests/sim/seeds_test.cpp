@@ -98,6 +98,8 @@ const Case cases[] = {
     {"pool_of_several_namespaces", "pool", {.clients = 12, .limit = 3, .lasting = 400, .namespaces = 4}, 8, 20},
     {"rate_limit", "ratelimit", {.clients = 8, .most_units = 2, .recreate = true, .change_limit = true}, 24, 20},
     {"rate_limit_with_schedules", "schedules", {.clients = 12, .most_units = 2, .recreate = true}, 12, 20},
+    {"failures", "failures", {.clients = 10, .limit = 2, .lasting = 400}, 16, 20},
+    {"failures_that_pause", "pauses", {.clients = 12, .limit = 2, .lasting = 400}, 32, 20},
     {"rwlock", "rwlock", {.clients = 8, .recreate = true}, 12, 20},
     {"keys", "keys", {.clients = 10, .limit = 4, .most_units = 2, .recreate = true, .change_limit = true}, 16, 20},
     {"keys_in_a_storm", "keys", {.clients = 30, .limit = 5, .most_units = 2, .storm = true, .turbulent_s = 3}, 4, 20},

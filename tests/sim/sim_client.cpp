@@ -87,7 +87,10 @@ void SimClient::end_pod() {
   if (plan_.end == ClientPlan::End::vanish) {
     world_.command("user", kube::delete_object(pods, name, {}));
   } else {
-    world_.command("kubelet", kube::merge_patch(pods, name, {{"status", {{"phase", "Succeeded"}}}}, "status"));
+    world_.command("kubelet", kube::merge_patch(
+                                  pods, name,
+                                  {{"status", {{"phase", plan_.fails && kind_.has_failures ? "Failed" : "Succeeded"}}}},
+                                  "status"));
   }
 }
 
@@ -101,6 +104,7 @@ kondctl::ClaimRequest SimClient::request() const {
   if (plan_.ttl != Duration{0}) request.ttl = plan_.ttl;
   if (plan_.priority != 0) request.priority = plan_.priority;
   if (plan_.runs) request.keeper = kondctl::Keeper::process;
+  request.reports_outcome = plan_.runs && kind_.has_failures;
   request.wait = plan_.wait;
   request.confirms_grant = plan_.confirms_grant;
   const Json fields = kind_.claim_spec(plan_.units, choice_);

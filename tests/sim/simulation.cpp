@@ -1,3 +1,4 @@
+#include "core/model/failures.hpp"
 #include "kube/values/time.hpp"
 #include "tests/sim/simulation_impl.hpp"
 
@@ -74,7 +75,10 @@ void Simulation::see(const Commit& commit) {
   if (commit.resource == kind_.declaration.primitive_resource()) edited(commit);
   for (const auto& one : operators_) one->on_commit(commit);
   for (const auto& client : clients_) client->on_commit(commit);
-  if (commit.resource == kind_.declaration.primitive_resource()) promises_->on_primitive(commit);
+  if (commit.resource == kind_.declaration.primitive_resource()) {
+    promises_->on_primitive(commit);
+    resume_soon(commit);
+  }
   if (commit.resource == kind_.declaration.claim_resource()) {
     promises_->on_claim(commit);
     uncounted_.on_claim(commit);
@@ -88,6 +92,16 @@ void Simulation::see(const Commit& commit) {
   const std::string leader = text_in(*commit.after, "spec", "holderIdentity");
   if (leader != leader_ && !leader.empty()) ++outcome_.elections;
   leader_ = leader;
+}
+
+void Simulation::resume_soon(const Commit& commit) {
+  const auto is_paused = [](const ObjectPtr& one) { return one && core::failures_of(*one).paused_since; };
+  if (!is_paused(commit.after) || is_paused(commit.before)) return;
+  world_.after(deafness_.between(milliseconds{1}, seconds{3}), [this, name = commit.object] {
+    const Json patch = {
+        {"metadata", {{"annotations", {{core::resumed_annotation, kube::to_rfc3339_micro(world_.wall())}}}}}};
+    world_.command("user", kube::merge_patch(kind_.declaration.primitive_resource(), name, patch));
+  });
 }
 
 void Simulation::make_primitive(std::int64_t limit) {
@@ -172,6 +186,7 @@ ClientPlan Simulation::draw_plan(int number, Rng& rng) {
     if (!plan.in_pod && rng.chance(400))
       plan.dies_after = rng.between(seconds{1}, rng.chance(750) ? seconds{10} : seconds{70});
   }
+  if (kind_.has_failures) plan.fails = rng.chance(700);
   if (declared.holders_report) {
     plan.runs = true;
     plan.wait = true;

@@ -66,6 +66,7 @@ class Simulation {
   void asked_back(const Commit& commit);
   void turn_has_come(const Commit& commit);
   void reported(const Commit& commit);
+  void resume_soon(const Commit& commit);
   void edited(const Commit& commit);
   /// Causes one of these troubles now and then, until all is quiet. `chaos` decides when, and which.
   void disturb(Rng& chaos, Trouble first, Trouble last, Duration longest_pause);

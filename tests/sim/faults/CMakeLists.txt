@@ -25,7 +25,7 @@ add_test(NAME SimFault.none_in_replacements COMMAND sim_fault_none --fault none 
 set_tests_properties(SimFault.none SimFault.none_in_needs SimFault.none_in_rounds SimFault.none_in_leases SimFault.none_in_lasting
   SimFault.none_in_lagging SimFault.none_in_move SimFault.none_in_namespaces SimFault.none_in_pending SimFault.none_in_windows
   SimFault.none_in_replacements PROPERTIES LABELS faults)
-foreach(kind once pool ratelimit rwlock keys replace kubernetes proxy versions confirmed)
+foreach(kind once pauses pool ratelimit rwlock keys replace kubernetes proxy versions confirmed)
   add_test(NAME SimFault.none_in_${kind} COMMAND sim_fault_none --fault none --bound 5 --world ${kind})
   set_tests_properties(SimFault.none_in_${kind} PROPERTIES LABELS faults)
 endforeach()

@@ -116,6 +116,12 @@ konductor_fault(NAME done_without_asking SOURCE operator/policies/granted_policy
   MEANS "just after a reset, kondctl once run exits with 0 and runs nothing")
 konductor_fault(NAME reported_holder_expires SOURCE operator/engine/claim_reconciler.cpp WORLD once BOUND 100
   FINDS "ends in no other way" MEANS "a success is lost if its Pod ends before the operator has recorded it")
+konductor_fault(NAME failure_counted_late SOURCE operator/engine/claim_reconciler.cpp WORLD pauses BOUND 20
+  FINDS "before its failure is counted" MEANS "more Jobs fail than pauseAfterFailures allows")
+konductor_fault(NAME failed_pod_counted_late SOURCE operator/engine/claim_reconciler.cpp WORLD pauses BOUND 20
+  FINDS "before its failure is counted" MEANS "more Pods fail than pauseAfterFailures allows")
+konductor_fault(NAME counted_failure_forgotten SOURCE core/model/ledger.cpp WORLD pauses BOUND 200
+  FINDS "counts a failure twice" MEANS "a queue pauses too early after the leader has changed")
 konductor_fault(NAME unknown_item_is_free SOURCE plugins/pool/decide.cpp WORLD pool BOUND 40 FINDS "has two holders"
   MEANS "while a namespace is being deleted, the item of one of its Pods is given to another")
 konductor_fault(NAME collector_takes_held_claim SOURCE core/manifests/claim_policies.cpp WORLD kubernetes BOUND 100

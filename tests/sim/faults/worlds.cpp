@@ -101,6 +101,7 @@ std::vector<FaultWorld> fault_worlds() {
   worlds.push_back(of_kind("pool", {.name = "pool", .clients = 12, .limit = 3, .lasting = 400, .namespaces = 4}));
   worlds.push_back(of_kind(
       "ratelimit", {.name = "ratelimit", .clients = 8, .most_units = 2, .recreate = true, .change_limit = true}));
+  worlds.push_back(of_kind("pauses", {.name = "pauses", .clients = 12, .limit = 2, .lasting = 400}));
   worlds.push_back(of_kind("rwlock", {.name = "rwlock", .clients = 8, .recreate = true}));
   worlds.push_back(
       of_kind("keys", {.name = "keys", .clients = 30, .limit = 5, .most_units = 2, .storm = true, .turbulent_s = 3}));

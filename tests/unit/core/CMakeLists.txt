@@ -5,6 +5,7 @@ konductor_test(NAME unit_model
     model/claim_writes_test.cpp
     model/event_write_test.cpp
     model/identity_test.cpp
+    model/failures_test.cpp
     model/ledger_test.cpp
     model/namespace_view_test.cpp
     model/participant_test.cpp

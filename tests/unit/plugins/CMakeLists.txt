@@ -45,7 +45,8 @@ konductor_test(NAME unit_plugins
 
 # Kinds that are tested as a third party does it, with konductor/testing.hpp.
 konductor_test(NAME unit_kinds
-  SOURCES built_kind.cpp once/once_test.cpp pool/pool_test.cpp ratelimit/charge_test.cpp
+  SOURCES built_kind.cpp lease/first_claims_test.cpp
+    once/once_test.cpp pool/pool_test.cpp ratelimit/charge_test.cpp
     ratelimit/keys_test.cpp ratelimit/ratelimit_test.cpp ratelimit/schedule_test.cpp rwlock/rwlock_test.cpp
     semaphore/keys_test.cpp semaphore/shares_test.cpp window/window_test.cpp
   LINK konductor::once konductor::ratelimit konductor::window konductor::plugin_api ${CMAKE_DL_LIBS})

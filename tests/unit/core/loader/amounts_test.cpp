@@ -65,6 +65,21 @@ class Amounts : public ::testing::Test {
   plugin::Sink plugin_{recorder_.c_sink()};
 };
 
+TEST_F(Amounts, schedule_reaches_the_claim_of_a_kind_with_up_to) {
+  const auto decide = [this](std::int64_t units) {
+    plugin_.grant_consume(0);
+    plugin_.schedule(units, 20'000'000);
+    return finish();
+  };
+  EXPECT_THAT(decide(25), testing::HasSubstr("spec.upTo"));
+  kind_.claim_fields.push_back({up_to_path, ValueType::integer});
+  EXPECT_THAT(decide(0), testing::HasSubstr("not above 0"));
+  EXPECT_EQ(decide(25), "");
+  const PendingGrant grant = with_grants({}, decision_, 100, {}).pending.at(0);
+  EXPECT_EQ(status_after(publish_grant(kind_, known_.claim, grant, {}, "w-1", {})).schedule,
+            (Schedule{25, 20'000'000}));
+}
+
 TEST_F(Amounts, denial_has_the_time_rounded_up_to_seconds) {
   EXPECT_EQ(seconds_in_denial(0), 0);
   EXPECT_EQ(seconds_in_denial(1), 1);

@@ -37,8 +37,28 @@ struct Known {
   }
 };
 
+TEST(Ledger, forgets_a_counted_failure_only_when_no_cache_can_show_its_holder) {
+  Ledger ledger{41, "100", {}};
+  for (const std::string name : {"holds", "ended", "deleted", "dropped"})
+    ledger.counted.push_back({"ns/" + name, "uid-" + name});
+  const Known known{
+      {{"ns/holds", claim("holds", Phase::granted, 100)}, {"ns/ended", claim("ended", Phase::expired, 110)}}};
+  const auto resolved_at = [&](std::uint64_t rv) {
+    LedgerView view = known.at(rv);
+    view.has_tombstone = [](const std::string& uid) { return uid == "uid-dropped"; };
+    const Ledger next = resolved(ledger, view);
+    std::string text = next.seen;
+    for (const CountedFailure& one : next.counted) text += " " + one.claim;
+    return text;
+  };
+  EXPECT_EQ(resolved_at(99), "110 ns/holds ns/deleted ns/dropped");
+  EXPECT_EQ(resolved_at(120), "120 ns/holds ns/dropped");
+}
+
 TEST(Ledger, survives_a_round_trip) {
-  const Ledger ledger{41, "99", {entry("a"), entry("b")}};
+  Ledger ledger{41, "99", {entry("a"), entry("b")}};
+  ledger.pending.back().schedule = Schedule{25, 20'000'000};
+  ledger.counted = {{"ns/c", "uid-c"}};
   const auto read = parse_ledger({{"status", {{"ledger", to_json(ledger)}}}});
   ASSERT_TRUE(read);
   EXPECT_EQ(*read, ledger);

@@ -92,6 +92,22 @@ TEST(NextStep, of_a_job_that_has_started_is_to_give_back_when_it_is_over_or_susp
   });
 }
 
+TEST(NextStep, reports_each_end_of_a_job_but_a_success_if_the_operator_takes_outcomes) {
+  auto kind = widgets();
+  kind.counts_failures = true;
+  auto ticket = granted_ticket.object();
+  const auto outcome_at = [&](const char* condition) {
+    const std::vector claims = {*jobs::parse_managed_claim(ticket, kind)};
+    const auto job = *jobs::parse_workload(JobObject{.annotations = started_with_t1, .condition = condition}.object());
+    return jobs::next_step(&job, claims, {}).outcome;
+  };
+  EXPECT_EQ(outcome_at("Failed"), nullptr);
+  ticket["status"]["takesOutcome"] = true;
+  EXPECT_EQ(outcome_at("Complete"), nullptr);
+  EXPECT_STREQ(outcome_at("Failed"), core::work_failed);
+  EXPECT_STREQ(outcome_at(""), core::work_unknown) << "it was suspended";
+}
+
 TEST(NextStep, reports_the_outcome_of_a_suspended_job_unless_this_program_has_ended_it) {
   auto kind = widgets();
   kind.holders_report = true;

@@ -24,6 +24,18 @@ class Pool : public ::testing::Test {
   World world_{built_kind("pool"), items_spec({"a", "b", "c"})};
 };
 
+TEST_F(Pool, asks_for_all_claims_only_if_a_left_out_claim_could_be_next) {
+  for (const int items : {KONDUCTOR_FEW - 1, KONDUCTOR_FEW}) {
+    World world(with_left_out(built_kind("pool"), 0, 100, KONDUCTOR_FEW), items_spec(numbered_items(items, 4)));
+    for (int i = 0; i < KONDUCTOR_FEW; ++i) world.ask(std::to_string(i));
+    const Decision decision = world.decide();
+    EXPECT_EQ(last_answer(), items == KONDUCTOR_FEW ? KONDUCTOR_SHOW_ALL : 0);
+    if (items < KONDUCTOR_FEW) {
+      EXPECT_EQ(decision.shown("waiting"), "101");
+    }
+  }
+}
+
 // A World keeps the order of age, so an older claim stands for a namespace that the host has moved ahead.
 TEST_F(Pool, with_fairness_keeps_a_claim_first_once_items_are_left_free_for_it) {
   world_.spec = R"({"items":["a","b","c"],"order":"Rotate","fairness":"Namespace"})";

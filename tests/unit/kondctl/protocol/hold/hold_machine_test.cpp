@@ -48,6 +48,17 @@ class HoldWorld : public DialogueWorld {
     kind_.holders_report = true;
     at(delay, [this, succeeded] { give_back(seconds{10}, succeeded); });
   }
+  /// For a claim that has promised to report its outcome.
+  void end_after(Duration delay, core::WorkResult result) {
+    kind_.counts_failures = true;
+    held.grant.takes_outcome = true;
+    held.grant.resource_version = "100";
+    at(delay, [this, result] {
+      sent.clear();
+      machine_->release(now() + seconds{10}, result);
+      tell(Woken{});
+    });
+  }
   void give_back(Duration patience, bool succeeded = false) {
     machine_->release(now() + patience, succeeded ? core::WorkResult::succeeded : core::WorkResult::failed);
     tell(Woken{});
@@ -125,6 +136,29 @@ TEST(HoldMachine, deletes_a_claim_with_an_outcome_only_after_the_operator_has_en
   world.run();
   EXPECT_TRUE(world.claim.is_null());
   EXPECT_EQ(world.problem, "");
+}
+
+TEST(HoldMachine, reports_each_end_but_a_success_and_leaves_a_failed_claim_to_the_operator) {
+  using enum core::WorkResult;
+  const std::vector<std::pair<core::WorkResult, std::vector<std::string>>> cases = {
+      {succeeded, {"DELETE"}}, {unknown, {"PATCH", "DELETE"}}, {failed, {"PATCH"}}};
+  for (const auto& [result, requests] : cases) {
+    HoldWorld world;
+    world.end_after(seconds{1}, result);
+    if (result == failed) world.at(milliseconds{1200}, [&world] { world.remove(); });
+    world.run();
+    EXPECT_EQ(world.sent, requests);
+    EXPECT_EQ(world.problem, "");
+  }
+}
+
+TEST(HoldMachine, waits_only_briefly_for_the_count_of_a_failure) {
+  HoldWorld world;
+  world.end_after(seconds{1}, core::WorkResult::failed);
+  world.run();
+  EXPECT_LT(world.elapsed(), seconds{5});
+  EXPECT_EQ(world.claim["spec"]["outcome"], "Failed");
+  EXPECT_THAT(world.problem, HasSubstr("not recorded yet"));
 }
 
 TEST(HoldMachine, leaves_the_outcome_on_the_claim_while_no_operator_runs) {
