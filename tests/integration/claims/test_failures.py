@@ -54,7 +54,8 @@ def test_a_failure_during_an_outage_of_the_operator_is_counted_before_the_retry(
         with queue.run("worker", "--wait", script="exit 1") as retry:
             operator.start()
             retry.end(1)
-        assert failures(queue) == 2 and is_paused_and_idle(queue)
+        wait_for("it is paused", lambda: is_paused_and_idle(queue))
+        assert failures(queue) == 2
 
 
 def test_a_once_shows_that_its_newest_key_fails(world, ns, operator):
@@ -81,7 +82,7 @@ def test_pause_waits_for_the_holders_and_survives_an_apply(world, ns, operator):
         queue.ask("far", ns=far)
         assert "upgrade of PostgreSQL" in json.dumps(queue.until("near", "Pending", "PausedByUser"))
         assert "PostgreSQL" not in json.dumps(queue.until("far", "Pending", "PausedByUser", ns=far))
-        free = world.kondctl("gate", "wait", "-n", ns, "--for", "semaphore/q", "--timeout", "1s")
+        free = world.kondctl("gate", "wait", "-n", ns, "--for", "semaphore/q=1", "--timeout", "1s")
         assert free.returncode == 124 and "it is paused" in free.stderr, free
         with world.start_kondctl("semaphore", "pause", "q", "-n", ns, "--wait") as drain:
             assert "still held by job/backup" in drain.stderr.readline()
