@@ -1,7 +1,6 @@
 #include "core/loader/abi_adapter.hpp"
 
 #include "core/loader/sink.hpp"
-#include "core/model/pause.hpp"
 
 #include <fmt/format.h>
 #include <memory>
@@ -268,14 +267,13 @@ std::function<Result<Plan>(const Observation&)> adapt_call(DecideCall call, cons
 
 std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call, const KindDeclaration& kind,
                                                                std::string subject) {
-  return [describe = std::move(call), prefix = std::move(subject), pauses = kind.pauses,
+  return [describe = std::move(call), prefix = std::move(subject),
           buffers = std::make_shared<CInput>(kind)](const FactsInput& request) -> Result<Facts> {
     const auto input = buffers->fill(request.primitive);
     const konductor_question question{sizeof(konductor_question), c_bool(request.has_claims), &input,
                                       borrow(request.status), borrow(request.value)};
     auto facts = describe(question);
     if (!facts) return std::unexpected(prefixed(prefix + ": describe ", facts.error()));
-    if (pauses) facts->availability = with_pause(std::move(facts->availability), request.status);
     return facts;
   };
 }

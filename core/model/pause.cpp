@@ -80,12 +80,4 @@ void show_failures(ShownStatus& shown, const KindDeclaration& kind, const Primit
   }
 }
 
-Availability with_pause(Availability stated, std::string_view status) {
-  if (stated.answer != Availability::Answer::available || !status.contains(paused_condition)) return stated;
-  const json object = {{"status", json::parse(status, nullptr, /*allow_exceptions=*/false)}};
-  const json* paused = kube::condition_of(object, paused_condition);
-  if (paused == nullptr || kube::text_at(*paused, "status") != "True") return stated;
-  return {Availability::Answer::not_yet, "it is paused"};
-}
-
 }  // namespace konductor::core

@@ -32,7 +32,4 @@ void apply_pause(Plan& plan, const Observation& observation, const Pause& pause)
 void show_failures(ShownStatus& shown, const KindDeclaration& kind, const Primitive& primitive,
                    const Failures& failures, const std::optional<Pause>& pause);
 
-/// Corrects the plugin's answer, because a plugin knows nothing of a pause. `status` is the primitive's, as JSON.
-[[nodiscard]] Availability with_pause(Availability stated, std::string_view status);
-
 }  // namespace konductor::core

@@ -2,6 +2,8 @@
 
 #include "core/model/identity.hpp"
 #include "core/model/primitive.hpp"
+#include "core/model/readiness.hpp"
+#include "core/model/reasons.hpp"
 #include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
@@ -39,6 +41,9 @@ Result<Facts> ask_kind(const AwaitableKind& kind, const kube::NamespacedName& na
   if (!primitive) return std::unexpected(primitive.error());
   auto facts = kind.facts.describe(
       {observation_of(*primitive, kube::WallTime{kube::Duration{now}}), /*has_claims=*/false, status, value});
+  // A plugin knows nothing of a pause.
+  if (facts && facts->availability.answer == Availability::Answer::available && says_true(*primitive, paused_condition))
+    facts->availability = {Availability::Answer::not_yet, "it is paused"};
   // The status of a primitive that is not ready may be stale, so such a primitive never counts as available.
   const json* ready = kube::condition_of(*primitive->object, "Ready");
   if (!facts || ready == nullptr || kube::text_at(*ready, "status") != "False") return facts;

@@ -59,6 +59,7 @@ void add_wait_chains(const std::string& self, const std::string& next, const std
 }
 
 Finding evaluate_semaphore(const std::string& wanted, const Object& semaphore) {
+  if (semaphore.condition("Paused").is_true()) return after_colon({Outcome::unmet, "it is paused"});
   const auto free = semaphore.number("status.available").value_or(0);
   const auto all = semaphore.number("spec.permits").value_or(0);
   const int least = std::stoi(wanted);  // the parser of conditions has accepted only a number of 1 to 9 digits

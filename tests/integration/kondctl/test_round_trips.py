@@ -28,6 +28,14 @@ def test_each_request_that_is_sent_early_is_used(world, ns, command):
     assert len(proxy.requests) == len(used) + not_printed
 
 
+def test_no_get_precedes_the_report_of_an_outcome(world, ns, operator):
+    Primitive(world, ns, kinds.ONCE).create()
+    with through(Counting, world) as (kubeconfig, proxy):
+        world.kondctl("once", "run", "q", "-n", ns, "--", "true", kubeconfig=kubeconfig, check=True)
+    methods = [start.split()[0] for start, _ in proxy.requests]
+    assert methods[:methods.index(b"PATCH")] == [b"GET", b"POST", b"POST", b"GET"], "the primitive, the user, the claim and its watch"
+
+
 def test_check_stops_its_reviews_when_they_are_forbidden(world, ns):
     with through(Counting, world, user(world, "stranger")) as (kubeconfig, proxy):
         world.kondctl("check", "-n", ns, "--service-account", "default", kubeconfig=kubeconfig)
