@@ -23,7 +23,7 @@ function(konductor_package_plugin name)
   get_target_property(go_sources ${name} KONDUCTOR_GO_SOURCES)
   if(go_sources)
     konductor_read_go_version(${name} "${go_sources}" version)
-    set(minor 4) # MinMinor in go/internal/host
+    konductor_read_go_minor("${go_sources}" minor)
     install(IMPORTED_RUNTIME_ARTIFACTS ${name} LIBRARY DESTINATION lib/konductor/1 COMPONENT ${component})
   else()
     konductor_read_declaration(${name} version minor)
@@ -88,6 +88,18 @@ function(konductor_read_go_version name sources version_variable)
   endforeach()
   message(FATAL_ERROR "konductor_package_plugin(${name}): cannot find the plugin's version in ${sources}. "
     "Declare it there with this name, and with literal values: plugin.New(\"${name}\", \"1.0.0\",")
+endfunction()
+
+# The rule is that of Plugin.MinMinor in go/internal/host.
+function(konductor_read_go_minor sources minor_variable)
+  set(${minor_variable} 4 PARENT_SCOPE)
+  list(FILTER sources EXCLUDE REGEX "_test\\.go$")
+  foreach(source IN LISTS sources)
+    file(READ ${source} text)
+    if(text MATCHES "CountsFailures[ \t]*[:=][ \t]*true")
+      set(${minor_variable} 7 PARENT_SCOPE)
+    endif()
+  endforeach()
 endfunction()
 
 # The page is written during the installation, so that a plugin builds without kondctl.

@@ -26,7 +26,7 @@ type caller[Spec, Fields, State, Status any] struct {
 func (c caller[Spec, Fields, State, Status]) read(in *host.Input) (*Primitive[Spec, Fields, State, Status], error) {
 	p := &Primitive[Spec, Fields, State, Status]{
 		Namespace: in.Namespace, Name: in.Name, UID: in.UID, Created: in.Created, Now: in.Now,
-		Claims: make([]Claim[Fields], len(in.Claims)),
+		FailuresInARow: in.FailuresInARow, Claims: make([]Claim[Fields], len(in.Claims)),
 	}
 	if err := decode("spec", in.Spec, &p.Spec); err != nil {
 		return nil, err

@@ -40,6 +40,7 @@ func (k Kind[Spec, Fields, State, Status]) Compile() (host.Kind, error) {
 		Group: k.Group, Primitive: k.Primitive.compile(spec), Claim: k.Claim.compile(fields), StatusSchema: status.JSON(),
 		PrimitiveField: lowerCamel(k.Primitive.Kind), UnitsField: k.UnitsField, IdentityField: k.IdentityField,
 		SinceField: k.SinceField, GivenWord: k.GivenWord, HoldersReport: k.HoldersReport, AlwaysWaits: k.AlwaysWaits,
+		CountsFailures: k.CountsFailures, Pauses: k.Pauses,
 		HasFacts: k.Describe != nil, ValueWord: k.ValueWord, Decide: call.decide, Describe: call.describe,
 	}
 	if phase, ok := status.Find("phase"); ok {

@@ -133,3 +133,19 @@ func TestDecisionClearsOmittedStatusAndKeepsUnchangedState(t *testing.T) {
 		t.Error("an unreadable state was taken for zero")
 	}
 }
+
+func TestKindThatCountsFailuresSeesThemAndNeedsANewerHost(t *testing.T) {
+	kind, seen := kindOf[none, none, none, none](), 0
+	kind.Decide = func(p *Primitive[none, none, none, none], _ *Decision) error { seen = p.FailuresInARow; return nil }
+	plain := compile(t, kind)
+	kind.CountsFailures, kind.Pauses = true, true
+	counting := compile(t, kind)
+	if _, err := counting.Decide(&host.Input{FailuresInARow: 2}); err != nil || seen != 2 || !counting.Pauses {
+		t.Errorf("Decide has seen %d failures of %+v: %v", seen, counting, err)
+	}
+	for want, kinds := range map[int][]host.Kind{4: {plain}, 7: {plain, counting}} {
+		if got := (host.Plugin{Kinds: kinds}).MinMinor(); got != want {
+			t.Errorf("the plugin needs the minor %d, want %d", got, want)
+		}
+	}
+}

@@ -18,6 +18,8 @@ type Primitive[Spec, Fields, State, Status any] struct {
 	State State
 	// Status is the zero value in Decide, which fills it in as it is after the grants. Describe sees the stored one.
 	Status Status
+	// FailuresInARow is how many holders have failed since the last success. It is 0 without CountsFailures, and in kondctl.
+	FailuresInARow int
 	// Claims has all claims that hold or wait, by priority and then by age. In Describe the holders come first.
 	Claims []Claim[Fields]
 }
@@ -44,7 +46,7 @@ type Claim[Fields any] struct {
 	GrantedAt time.Time
 	// Deadline is when a holder's TTL is over. It is zero if kondctl calls Decide, to show positions in the queue.
 	Deadline time.Time
-	// Outcome is empty while the holder works, and without HoldersReport.
+	// Outcome is empty while the holder works, and without HoldersReport or CountsFailures.
 	Outcome Outcome
 	// Given is the value of GrantValue.
 	Given string
@@ -53,10 +55,11 @@ type Claim[Fields any] struct {
 // Outcome says how a holder's work has ended.
 type Outcome string
 
-// A claim that is deleted or expires reports neither.
+// A claim that is deleted or expires reports no outcome.
 const (
 	Succeeded Outcome = "Succeeded"
 	Failed    Outcome = "Failed"
+	Unknown   Outcome = "Unknown" // the work was cancelled; only with CountsFailures
 )
 
 // AnyClaim is an element of [Primitive.Claims].

@@ -24,6 +24,12 @@ type Kind[Spec, Fields, State, Status any] struct {
 
 	// HoldersReport makes each holder report its [Claim.Outcome]. It then holds until [Decision.Finish].
 	HoldersReport bool
+	// CountsFailures makes the host count the holders that fail, for [Primitive.FailuresInARow] and status.failures.
+	// A failed holder holds until the host has deleted its claim. The plugin then needs a host with ABI 1.7.
+	CountsFailures bool
+	// Pauses adds spec.pause and spec.pauseAfterFailures, and needs CountsFailures. During a pause [Decision.Grant]
+	// returns false, and the host tells the waiting claims why they wait.
+	Pauses bool
 	// AlwaysWaits makes kondctl wait for the grant, also without --wait.
 	AlwaysWaits bool
 	// UnitsField names an integer that the host adds to a claim's spec, for [Claim.Units]. A verb may have it as a flag.
@@ -69,6 +75,8 @@ const (
 	Delete  Action = 12 // deletes a primitive
 	Set     Action = 13 // changes a primitive
 	Reset   Action = 17 // sets the kind's SinceField to the present
+	Pause   Action = 18 // pauses a primitive of a kind with Pauses
+	Resume  Action = 19 // ends a pause, and resets the count of failures
 )
 
 // AnyKind is a [Kind] of any types.

@@ -62,13 +62,16 @@ func konductor_go_describe(kind C.size_t, question *C.konductor_question, sink *
 	return 0
 }
 
-// readInput reads only members that host.MinMinor has, so it needs no struct_size.
+// readInput checks struct_size only for members that minor 4 of the ABI lacks.
 func readInput(from *C.konductor_input) host.Input {
 	in := host.Input{
 		Namespace: text(from.namespace_name), Name: text(from.name), UID: text(from.uid),
 		Spec: []byte(text(from.spec)), State: []byte(text(from.state)),
 		Created: timeOf(from.created), Now: timeOf(from.now), MaxGrants: int(from.max_grants),
 		Claims: make([]host.Claim, from.claim_count),
+	}
+	if uintptr(from.struct_size) >= unsafe.Offsetof(from.failures_in_a_row)+unsafe.Sizeof(from.failures_in_a_row) {
+		in.FailuresInARow = int(from.failures_in_a_row)
 	}
 	for i, claim := range unsafe.Slice(from.claims, from.claim_count) {
 		fields := make([]host.Value, claim.field_count)

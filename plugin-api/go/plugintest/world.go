@@ -55,12 +55,13 @@ type Claim[Fields any] struct {
 
 func (c *Claim[Fields]) holds() bool { return c.Phase == Granted || c.Phase == Revoked }
 
-// World is one primitive and its claims. A test may change Spec, State, Now and MaxGrants between decisions.
+// World is one primitive and its claims. A test may change the first five fields between decisions.
 type World[Spec, Fields, State, Status any] struct {
-	Spec      Spec
-	State     State
-	Now       time.Time // only the test moves it
-	MaxGrants int       // of one decision
+	Spec           Spec
+	State          State
+	Now            time.Time // only the test moves it
+	MaxGrants      int       // of one decision; 0 is a pause
+	FailuresInARow int       // only the test counts them
 
 	Status      Status          // of the last decision
 	Conditions  map[string]bool // of the last decision, by type
@@ -254,7 +255,7 @@ func falseFirst(a, b bool) int {
 func (w *World[Spec, Fields, State, Status]) input(claims []*Claim[Fields]) host.Input {
 	w.t.Helper()
 	in := host.Input{Namespace: "default", Name: "test", UID: "test", Spec: w.encode(&w.Spec), State: w.encode(&w.State),
-		Created: w.created, Now: w.Now, MaxGrants: w.MaxGrants}
+		Created: w.created, Now: w.Now, MaxGrants: w.MaxGrants, FailuresInARow: w.FailuresInARow}
 	for _, c := range claims {
 		shown := host.Claim{UID: c.Name + "@" + c.created.Format(time.RFC3339Nano), Key: "default/" + c.Name, Holder: c.Name,
 			Holds: c.holds(), Revoked: c.Phase == Revoked, NoWait: c.NoWait, Units: int64(c.Units), Priority: int64(c.Priority),

@@ -98,6 +98,17 @@ def values_cross_the_boundary(user: User) -> None:
     assert "in north" in towed and "X1 has stayed 1s" in towed, towed
 
 
+def failures_pause_the_kind(user: User) -> None:
+    user.create("CarPark", "carparks", "yard", bays=["south"], pauseAfterFailures=2)
+    for _ in range(2):
+        user.kondctl("carpark", "run", "yard", "--wait", "--", "false", expect=1)
+    dents = lambda: user.world.kubectl("-n", user.ns, "get", f"carparks.{CARS}", "yard", "-o", "jsonpath={.status.dents}").stdout
+    wait_for(lambda: f"the plugin has seen two failures, not {dents()}", lambda: dents() == "2")
+    user.kondctl("carpark", "run", "yard", "--", "true", expect=3)
+    user.kondctl("carpark", "resume", "yard")
+    user.kondctl("carpark", "run", "yard", "--wait", "--timeout=30s", "--", "true")
+
+
 def a_panic_is_shown(user: User) -> None:
     user.kondctl("trap", "create", "cellar", "--open")
     user.create("Visit", "visits", "mouse", trap="cellar", holder="mouse")
@@ -123,6 +134,7 @@ def test_go_plugins_serve_kondctl_and_jobs(world: World, ns: str) -> None:
         operator = undo.enter_context(world.operator(plugin_dir=plugins, env=LARGE_NODE))
         the_steps_go_on(user, jobs)
         values_cross_the_boundary(user)
+        failures_pause_the_kind(user)
         child = children_of(operator.process.pid)["garage.so"]
         a_panic_is_shown(user)
         assert children_of(operator.process.pid)["garage.so"] == child, "a panic must not end the plugin's process"

@@ -24,7 +24,8 @@ type fields struct {
 }
 
 type status struct {
-	Last string `json:"last,omitempty" doc:"last is the plate of the last holder in the queue."`
+	Last  string `json:"last,omitempty" doc:"last is the plate of the last holder in the queue."`
+	Dents int    `json:"dents,omitempty" doc:"dents is how many cars in a row have failed."`
 }
 
 type primitive = plugin.Primitive[spec, fields, struct{}, status]
@@ -36,12 +37,15 @@ var garage = plugin.Kind[spec, fields, struct{}, status]{
 	Verbs: []plugin.Verb{
 		{Name: "run", Action: plugin.Run, Flags: []string{"plate", "maxStay", "wide", "cars"}, Summary: "Park"},
 		{Name: "set", Action: plugin.Set, Flags: []string{"floor"}, Summary: "Change a CarPark"},
+		{Name: "pause", Action: plugin.Pause, Summary: "Close a CarPark"},
+		{Name: "resume", Action: plugin.Resume, Summary: "Open a CarPark again"},
 	},
-	UnitsField: "cars", IdentityField: "plate", GivenWord: "bay",
+	UnitsField: "cars", IdentityField: "plate", GivenWord: "bay", CountsFailures: true, Pauses: true,
 	Decide: decide, Describe: describe,
 }
 
 func decide(p *primitive, d *plugin.Decision) error {
+	p.Status.Dents = p.FailuresInARow
 	taken := map[string]bool{}
 	for _, claim := range p.Claims {
 		if !claim.Holds {

@@ -41,8 +41,8 @@ int32_t konductor_go_describe(size_t, const konductor_question*, const konductor
 		kinds = append(kinds, kindInC(i, kind))
 	}
 	fmt.Fprintf(&c, "const konductor_plugin konductor_plugin_v1 = {sizeof(konductor_plugin), KONDUCTOR_ABI_MAJOR, %d, 0, %s, %s, %s};\n",
-		host.MinMinor, str(plugin.Name), str(plugin.Version), array("konductor_kind* const", kinds))
-	fmt.Fprintf(&c, "KONDUCTOR_DECLARE_NOTE(%q, %q, %d);\n", plugin.Name, plugin.Version, host.MinMinor)
+		plugin.MinMinor(), str(plugin.Name), str(plugin.Version), array("konductor_kind* const", kinds))
+	fmt.Fprintf(&c, "KONDUCTOR_DECLARE_NOTE(%q, %q, %d);\n", plugin.Name, plugin.Version, plugin.MinMinor())
 	return c.String(), nil
 }
 
@@ -64,6 +64,12 @@ func kindInC(index int, kind host.Kind) string {
 	}
 	if kind.AlwaysWaits {
 		traits += " | KONDUCTOR_ALWAYS_WAITS"
+	}
+	if kind.CountsFailures {
+		traits += " | KONDUCTOR_COUNTS_FAILURES"
+	}
+	if kind.Pauses {
+		traits += " | KONDUCTOR_PAUSES"
 	}
 	columns := append(columnsInC("KONDUCTOR_OF_PRIMITIVE", kind.Primitive), columnsInC("KONDUCTOR_OF_CLAIM", kind.Claim)...)
 	return growing("konductor_kind",

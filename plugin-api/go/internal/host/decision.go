@@ -8,6 +8,7 @@ type Input struct {
 	Spec, State          []byte // JSON objects
 	Created, Now         time.Time
 	MaxGrants            int
+	FailuresInARow       int
 	Claims               []Claim
 }
 

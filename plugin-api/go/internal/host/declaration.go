@@ -2,13 +2,21 @@
 // Constants have the values of konductor/plugin.h, whose comments are the contract.
 package host
 
-// MinMinor is the oldest minor version of the ABI that has all that this module uses.
-const MinMinor = 4
-
 // Plugin is konductor_plugin.
 type Plugin struct {
 	Name, Version string
 	Kinds         []Kind
+}
+
+// MinMinor returns the oldest minor version of the ABI that has all that the plugin uses. cmake/KonductorPackage.cmake
+// has the same rule.
+func (p Plugin) MinMinor() int {
+	for _, kind := range p.Kinds {
+		if kind.CountsFailures {
+			return 7
+		}
+	}
+	return 4
 }
 
 // Kind is konductor_kind, with konductor_facts.
@@ -19,6 +27,7 @@ type Kind struct {
 	PrimitiveField, UnitsField           string
 	IdentityField, SinceField, GivenWord string
 	HoldersReport, AlwaysWaits           bool
+	CountsFailures, Pauses               bool
 	ClaimFields                          []Field
 	Commands                             []Command
 	HasFacts                             bool
