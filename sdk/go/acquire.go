@@ -38,7 +38,7 @@ type grant struct {
 
 // do waits for a grant, calls work, and releases the grant.
 func (r *request) do(ctx context.Context, work func(context.Context, *Held) error) error {
-	held, err := r.acquireFor(ctx, ctx)
+	held, err := r.acquireToRun(ctx)
 	switch {
 	case r.kind.HoldersReport && errors.Is(err, errDoneAlready):
 		return nil
@@ -48,6 +48,14 @@ func (r *request) do(ctx context.Context, work func(context.Context, *Held) erro
 		return held.runAndReport(work)
 	}
 	return held.run(work)
+}
+
+// acquireToRun returns a granted claim for Held.run, which knows how the work ends.
+func (r *request) acquireToRun(ctx context.Context) (*Held, error) {
+	if !r.kind.HoldersReport {
+		r.annotations[reportsOutcomeAnnotation] = "true"
+	}
+	return r.acquireFor(ctx, ctx)
 }
 
 // acquire returns a granted claim whose context outlasts ctx.
@@ -88,7 +96,8 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 			if err == nil {
 				return nil
 			}
-			_, left := c.remove(ctx, withdrawalTimeout)
+			c.takesOutcome = c.takesOutcome && !errors.Is(err, errRevokedEarly)
+			_, left := c.release(ctx, outcomeUnknown, withdrawalTimeout)
 			if errors.Is(err, errExpired) {
 				assumed = max(assumed/4, shortestTTL)
 			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) && !c.sweepAfterDenial(ctx, err) {
@@ -151,6 +160,7 @@ func (r *request) try(ctx context.Context, c *claim, assumed time.Duration, acce
 		c.sweepTimer.Stop()
 	}
 	if err == nil {
+		c.takesOutcome = g.state.Status.TakesOutcome
 		err = accept(ctx, g)
 	}
 	if err != nil {

@@ -32,6 +32,9 @@ type claim struct {
 	mayExist bool          // false also if the claim must not be deleted
 	mayCome  bool          // the API server may still be working on a create
 
+	// takesOutcome is set while the operator would take the deletion of the claim for a success.
+	takesOutcome bool
+
 	annotations map[string]string // set them before create
 
 	origin     *origin     // nil: the claim has no mark
@@ -185,9 +188,13 @@ func (c *claim) remove(ctx context.Context, timeout time.Duration) (wasGone bool
 		return err
 	})
 	if err != nil {
-		// Only the text of err: its timeout is not the caller's.
-		return false, fmt.Errorf("the claim may stay until its TTL is over (%v); to free it now: kubectl delete -n %s %s %s",
-			err, c.target.claimNamespace, c.target.kind.claims().GroupResource(), c.name)
+		return false, c.leftBehind(err)
 	}
 	return wasGone, nil
+}
+
+// leftBehind has only the text of why, because that timeout is not the caller's.
+func (c *claim) leftBehind(why error) error {
+	return fmt.Errorf("the claim may stay until its TTL is over (%v); to free it now: kubectl delete -n %s %s %s",
+		why, c.target.claimNamespace, c.target.kind.claims().GroupResource(), c.name)
 }

@@ -36,12 +36,13 @@ type Held struct {
 
 	mu      sync.Mutex
 	term    term
-	problem error // why the last renewal failed
-	ended   error // ErrLost or ErrReleased; final
+	problem error  // why the last renewal failed
+	ended   error  // ErrLost or ErrReleased; final
+	outcome string // of the work, for the release
 }
 
 func newHeld(work context.Context, c *claim, granted *state, since clock.Instant, stopGrace time.Duration) *Held {
-	h := &Held{claim: c, token: granted.Status.Token, given: granted.Status.Given, ttl: granted.Status.TTL.Duration, stopGrace: stopGrace}
+	h := &Held{claim: c, token: granted.Status.Token, given: granted.Status.Given, ttl: granted.Status.TTL.Duration, stopGrace: stopGrace, outcome: outcomeUnknown}
 	h.term = termFrom(since, h.ttl, stopGrace)
 	h.work, h.stopWork = context.WithCancelCause(work)
 	h.release, h.released = sync.OnceValues(h.releaseNow), make(chan struct{})
@@ -103,18 +104,23 @@ func (h *Held) Release() error {
 
 // run calls work, and releases the claim however that ends.
 func (h *Held) run(work func(context.Context, *Held) error) (err error) {
+	workErr := errPanicked
 	defer func() {
+		h.mu.Lock()
+		h.outcome = outcomeOf(h.work, workErr)
+		h.mu.Unlock()
 		lost, left := h.release()
 		if left != nil { // the caller must not take work that is done for failed
 			klog.FromContext(h.work).Error(left, "The release failed")
 		}
-		err = outcome(err, lost)
+		err = withLoss(err, lost)
 	}()
-	return work(h.work, h)
+	workErr = work(h.work, h)
+	return workErr
 }
 
-// outcome combines the error of the work with the loss of its claim. Each may be nil.
-func outcome(err, lost error) error {
+// withLoss combines the error of the work with the loss of its claim. Each may be nil.
+func withLoss(err, lost error) error {
 	switch {
 	case lost == nil || errors.Is(err, lost):
 		return err
@@ -131,9 +137,13 @@ func (h *Held) releaseNow() (lost, left error) {
 	isReported := errors.Is(lost, ErrReleased)
 	h.endLocked(ErrReleased)
 	timeout := min(max(h.term.deadline.Sub(clock.Now()), shortestRelease), longestRelease)
+	outcome := h.outcome
 	h.mu.Unlock()
 
-	wasGone, err := h.claim.remove(h.work, timeout)
+	if lost != nil {
+		outcome = outcomeUnknown
+	}
+	wasGone, err := h.claim.release(h.work, outcome, timeout)
 	if isReported { // report has ended the claim, and has said what came of that
 		lost = nil
 	} else if lost == nil && wasGone {
@@ -219,6 +229,9 @@ func (h *Held) checkLocked() error {
 }
 
 func (h *Held) loseLocked(l *loss) {
+	if h.ended == nil { // afterwards the release may be reading the field
+		h.claim.takesOutcome = false
+	}
 	h.term.deadline = min(h.term.deadline, clock.Now().Add(l.grace))
 	h.endLocked(fmt.Errorf("%w: %w", ErrLost, l.why))
 }

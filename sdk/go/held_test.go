@@ -80,11 +80,11 @@ func TestDoReturnsTheLossAndTheErrorOfTheWork(t *testing.T) {
 		{nil, nil, nil}, {io.EOF, nil, io.EOF}, {context.Canceled, nil, context.Canceled},
 		{nil, ErrLost, ErrLost}, {ErrLost, ErrLost, ErrLost}, {context.Canceled, ErrLost, ErrLost},
 	} {
-		if got := outcome(c[0], c[1]); got != c[2] {
+		if got := withLoss(c[0], c[1]); got != c[2] {
 			t.Errorf("%v: got %v", c, got)
 		}
 	}
-	if got := outcome(io.EOF, ErrLost); !errors.Is(got, io.EOF) || !errors.Is(got, ErrLost) {
+	if got := withLoss(io.EOF, ErrLost); !errors.Is(got, io.EOF) || !errors.Is(got, ErrLost) {
 		t.Errorf("got %v", got)
 	}
 }
@@ -119,6 +119,28 @@ func TestEachRenewalChangesTheClaim(t *testing.T) {
 	} {
 		if got := nextRenewTime(last, last.Add(step)).Sub(last); got != want {
 			t.Errorf("clock moves by %v: renewTime by %v, want %v", step, got, want)
+		}
+	}
+}
+
+func TestOnlyAnErrorOfTheWorkIsAFailure(t *testing.T) {
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, c := range []struct {
+		work context.Context
+		err  error
+		want string
+	}{
+		{t.Context(), nil, outcomeSucceeded},
+		{t.Context(), io.EOF, outcomeFailed},
+		{t.Context(), context.DeadlineExceeded, outcomeFailed},
+		{t.Context(), context.Canceled, outcomeUnknown},
+		{t.Context(), because(ErrLost, "of another claim"), outcomeUnknown},
+		{ended, nil, outcomeUnknown},
+		{ended, io.EOF, outcomeUnknown},
+	} {
+		if got := outcomeOf(c.work, c.err); got != c.want {
+			t.Errorf("%v, with a context that has %v: got %s, want %s", c.err, c.work.Err(), got, c.want)
 		}
 	}
 }

@@ -31,7 +31,7 @@ func (l Lease) Do(ctx context.Context, work func(ctx context.Context, held *Held
 //	})
 func (l Lease) Lead(ctx context.Context, lead func(ctx context.Context, held *Held) error) error {
 	for {
-		held, err := l.request(true).acquireFor(ctx, ctx)
+		held, err := l.request(true).acquireToRun(ctx)
 		if err != nil {
 			return err
 		}

@@ -139,6 +139,7 @@ func (s *sweep) run(ctx context.Context, claims resource, own *origin) error {
 		return err
 	}
 	for _, orphan := range own.orphansIn(list.Items, mark.Mark.HasEnded) {
+		reportUnknown(ctx, claims, orphan)
 		err := retry(ctx, func(ctx context.Context) error {
 			err := claims.delete(ctx, orphan.GetName(), *metav1.NewPreconditionDeleteOptions(string(orphan.GetUID())))
 			if isAbsent(err) || apierrors.IsConflict(err) {
@@ -153,6 +154,18 @@ func (s *sweep) run(ctx context.Context, claims resource, own *origin) error {
 		klog.FromContext(ctx).Info("Deleted a claim that an ended process of this container had left", "claim", orphan.GetName())
 	}
 	return nil
+}
+
+// reportUnknown keeps the deletion of an orphan from meaning a success. If the report fails, the deletion is still
+// better than a claim that stays.
+func reportUnknown(ctx context.Context, claims resource, orphan unstructured.Unstructured) {
+	if s, err := decode(&orphan, nil); err != nil || !s.Status.TakesOutcome || s.Status.Phase != phaseGranted {
+		return
+	}
+	_ = retry(ctx, func(ctx context.Context) error {
+		_, err := claims.patch(ctx, orphan.GetName(), outcomePatch(orphan.GetUID(), outcomeUnknown))
+		return err
+	})
 }
 
 // sweepWhileWaiting starts the sweep for a claim that is Pending.

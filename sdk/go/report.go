@@ -10,26 +10,24 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// The values of spec.outcome.
-const (
-	outcomeSucceeded = "Succeeded"
-	outcomeFailed    = "Failed"
-)
-
-// runAndReport is run for a kind whose holders report. The claim ends with the outcome of work, also after a panic.
+// runAndReport is run for a kind whose holders report. It reports a success or a failure, also after a panic.
 func (h *Held) runAndReport(work func(context.Context, *Held) error) error {
 	return h.run(func(ctx context.Context, h *Held) (err error) {
-		result := outcomeFailed
+		result := outcomeUnknown
+		workErr := errPanicked
 		defer func() {
-			if h.Check() != nil {
+			if workErr != nil {
+				result = outcomeOf(ctx, workErr)
+			}
+			if result == outcomeUnknown || h.Check() != nil {
 				return
 			}
 			if unrecorded := h.report(result); unrecorded != nil && result == outcomeSucceeded {
 				err = fmt.Errorf("%s: the work has succeeded, but that is not recorded, so it may run again: %w", h.claim.target, unrecorded)
 			}
 		}()
-		if err := work(ctx, h); err != nil {
-			return err
+		if workErr = work(ctx, h); workErr != nil {
+			return workErr
 		}
 		switch ended := h.Check(); {
 		case errors.Is(ended, ErrReleased):
@@ -55,9 +53,12 @@ func (h *Held) report(outcome string) error {
 		timeout = max(timeout, time.Until(h.Deadline()))
 	}
 	ctx := context.WithoutCancel(h.work)
-	s, err := c.writeOutcome(ctx, outcome, timeout)
+	s, _, err := c.writeOutcome(ctx, outcome, timeout)
 	if err != nil {
 		return err
+	}
+	if s == nil {
+		return judgeReport(nil, c.uid).err
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -68,22 +69,6 @@ func (h *Held) report(outcome string) error {
 	c.mayExist = false
 	klog.FromContext(ctx).Error(err, "The outcome is not recorded yet. Keep the claim: the operator records it from there", "claim", c.name)
 	return nil
-}
-
-// writeOutcome also removes the claim's owner, so that the claim outlasts its Pod.
-func (c *claim) writeOutcome(ctx context.Context, outcome string, timeout time.Duration) (s *state, err error) {
-	defer c.api.client.lanes.releases.enter(ctx)()
-	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("%w within %v", ErrNoAnswer, timeout.Round(time.Second)))
-	defer cancel()
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"ownerReferences":null},"spec":{"outcome":%q}}`, c.uid, outcome)
-	err = retry(ctx, func(ctx context.Context) (err error) {
-		s, err = decodeOrAbsent(c.api.patch(ctx, c.name, patch))
-		return err
-	})
-	if err == nil && s == nil {
-		err = judgeReport(nil, c.uid).err
-	}
-	return s, err
 }
 
 // judgeReport says what a state means for a claim that has an outcome.

@@ -50,6 +50,9 @@ func (s Semaphore) WorkCreated(created time.Time) Semaphore {
 // The context of work ends with ctx, or when the claim is lost. The claim is renewed until work returns, also after
 // ctx has ended. Do returns the error of work. If the claim was lost, the error matches [ErrLost] too, even if work
 // succeeded. A release that fails is only logged: the claim then ends with its TTL.
+//
+// If work returns an error or panics, the holder has failed, which counts for spec.pauseAfterFailures. It has neither
+// failed nor succeeded if its context has ended, or if the error matches [context.Canceled] or [ErrLost].
 func (s Semaphore) Do(ctx context.Context, n int, work func(ctx context.Context, held *Held) error) error {
 	return s.withUnits(n).request(true).do(ctx, work)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -60,6 +61,7 @@ type status struct {
 	RetryAfterSeconds  int64           `json:"retryAfterSeconds"`
 	Remainder          int             `json:"remainder"`
 	Schedule           schedule        `json:"schedule"`
+	TakesOutcome       bool            `json:"takesOutcome"`
 	PrimitiveUID       string          `json:"primitiveUID"`
 	ObservedGeneration int64           `json:"observedGeneration"`
 	OpenedRound        int64           `json:"openedRound"`

@@ -8,7 +8,7 @@
 //	})
 //
 // The client is the real one, and the fake answers its requests in memory. The fake has no TTL, preemption, whenBusy,
-// aging, quorum, or third party's kind. All its objects allow all namespaces.
+// pauseAfterFailures, aging, quorum, or third party's kind. All its objects allow all namespaces.
 //
 // A call returns ErrNotFound at once if the test has not created its object. Error messages do not always name the
 // holders. The fake uses the real clock, so it does not work in testing/synctest.

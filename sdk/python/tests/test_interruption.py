@@ -277,7 +277,7 @@ def test_release_of_an_inner_block_is_not_interrupted(fake, lease):
     with pytest.raises(kondctl.Lost), LEASE:
         with kondctl.once("o") as held:
             finish = held._call._child.finish
-            held._call._child.finish = lambda succeeded: (succeeded and (lease.lose(), time.sleep(MOMENT)), finish(succeeded))
+            held._call._child.finish = lambda end: (end == "succeeded" and (lease.lose(), time.sleep(MOMENT)), finish(end))
         work()
     with pytest.raises(kondctl.AlreadyDone):
         kondctl.once("o").acquire()

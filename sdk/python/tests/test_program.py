@@ -1,6 +1,7 @@
 """A kondctl that is missing or behaves as no current one does. A shell script plays it."""
 
 import asyncio
+import json
 import logging
 import os
 import pickle
@@ -37,8 +38,8 @@ def python(*arguments):
 
 @pytest.fixture
 def play(tmp_path, monkeypatch):
-    def write(script, shell="/bin/sh"):
-        (tmp_path / "kondctl").write_text(f"#!{shell}\n{CALL}\n{script}\n")
+    def write(script, shell="/bin/sh", version="0.8.0"):
+        (tmp_path / "kondctl").write_text(f'#!{shell}\n[ "$1" = --version ] && echo kondctl {version} && exit\n{CALL}\n{script}\n')
         (tmp_path / "kondctl").chmod(0o755)
 
     monkeypatch.setenv("PATH", str(tmp_path))
@@ -198,9 +199,26 @@ def test_block_that_nothing_refers_to_is_held_until_the_process_ends_quietly(pla
     ],
 )
 def test_usage_error_of_a_kondctl_that_is_too_old_names_its_version(play, script, call, version, error, words):
-    play(f"[ $1 = --version ] && echo kondctl {version} && exit; {script}")
+    play(script, version=version)
     with pytest.raises(error, match=words):
         call()
+
+
+@pytest.mark.parametrize(("version", "flags", "failure"), [("0.7.3", [], "release"), ("0.8.0", ["--outcome"], "failed")])
+def test_only_blocks_promise_an_outcome_and_only_to_a_kondctl_that_takes_it(play, tmp_path, version, flags, failure):
+    play(f"""while read -r line; do
+        echo "$line" >>{tmp_path}/lines; id=${{line#* }}; id=${{id%%,*}}
+        case $line in *'"end"'*) {END};; *) say '"granted","token":7,"units":1,"claim":"c"';; esac
+    done""", version=version)
+    enter(kondctl.all_of(kondctl.lease("l"), kondctl.pool("p")))
+    with pytest.raises(ZeroDivisionError):
+        kondctl.lease("l")(lambda: 1 / 0)()
+    kondctl.lease("l").acquire().release()
+    kondctl.once("o").acquire().release(succeeded=False)
+    lines = [json.loads(line) for line in (tmp_path / "lines").read_text().splitlines()]
+    claims = [args for line in lines if "args" in line for args in (line["args"], *line["with"])]
+    assert [[word for word in args if "outcome" in word] for args in claims] == [flags, flags, flags, [], []]
+    assert [line["end"] for line in lines if "end" in line] == ["succeeded", failure, "release", failure]
 
 
 def test_kondctl_of_the_previous_minor_version_is_the_oldest_that_is_supported():

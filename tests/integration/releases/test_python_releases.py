@@ -10,7 +10,7 @@ from harness.releases import (
 from harness.world import ROOT, wait_for
 
 USES = """
-    import logging
+    import contextlib, logging
     logging.basicConfig(level=logging.INFO)
     print(kondctl.__path__[0])
 
@@ -24,6 +24,8 @@ USES = """
     with kondctl.pool("p") as held:
         print(held.item)
     print(*(type(error_of(kondctl.semaphore("q", **how))).__name__ for how in ({"blocking": False}, {"timeout": 3})))
+    with contextlib.suppress(ZeroDivisionError), kondctl.once("o"):
+        1 / 0
     print(*(kondctl.once("o")(lambda: "ran")() for _ in range(2)))
     kondctl.barrier("b").arrive("a", timeout=60)
     kondctl.rate_limit("r").take()

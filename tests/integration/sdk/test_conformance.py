@@ -1,6 +1,6 @@
 """The scenarios of sdk/conformance. They mostly wait, so all clients play each one side by side."""
 import pytest
-from conformance import kinds, scenarios
+from conformance import kinds, outcomes, scenarios
 from conformance.play import play, play_with_all
 from harness.kinds import LEASE, ONCE, POOL, RATE_LIMIT, RW_LOCK, SEMAPHORE
 from harness.python_sdk import WINDOW
@@ -36,6 +36,12 @@ def for_kind(kind):
 # sdk/conformance/run picks them by these names.
 test_semaphore, test_lease, test_pool, test_rwlock, test_once, test_ratelimit = map(for_kind, (SEMAPHORE, LEASE, POOL, RW_LOCK, ONCE, RATE_LIMIT))
 test_window = for_kind(WINDOW)
+
+
+@pytest.mark.waits
+@pytest.mark.parametrize("scenario", outcomes.SCENARIOS, ids=lambda one: one.__name__)
+def test_outcomes(clients, world, operator, scenario):
+    play_with_all({client: command for client, command in clients.items() if client != "perl"}, world, scenario)
 
 
 @pytest.mark.long

@@ -6,6 +6,8 @@ import time
 
 import pytest
 from conformance.holder import family_of, send
+from conformance.kinds import FAILED
+from conformance.outcomes import counts, fails
 from conformance.play import play_with_all
 from conformance.scenarios import BUSY, KILLED
 from harness.guards import guarded
@@ -56,6 +58,17 @@ def test_only_the_claims_of_ended_processes_are_deleted(clients, sdks, world, op
 
     with guarded(world):
         play_with_all({**sdks, "stdio": [*WITH_SOCKET, *clients["perl"]]}, world, scenario)
+
+
+def test_the_deleted_claim_of_an_ended_process_is_no_success(sdks, world, operator):
+    def scenario(stage):
+        stage.semaphore(1)
+        fails(stage)
+        kill_container(stage.holds(pod="pod-a"))
+        stage.holds("--fail", pod="pod-a").finish(FAILED)
+        counts(stage, 2)
+
+    play_with_all(sdks, world, scenario)
 
 
 @pytest.mark.long

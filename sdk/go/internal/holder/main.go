@@ -186,16 +186,16 @@ func printLine(at time.Time, token int64, items string) {
 	fmt.Println(strings.TrimSpace(fmt.Sprintf("%d.%06d %d %s", at.Unix(), at.Nanosecond()/1000, token, items)))
 }
 
-// work ignores its context, so that only Check can stop it.
-func work(_ context.Context, held *konductor.Held) error {
+// work ignores a context that a loss has ended, so that only Check can report the loss.
+func work(ctx context.Context, held *konductor.Held) error {
 	inputEnded := make(chan struct{})
 	go func() {
 		io.Copy(io.Discard, os.Stdin)
 		close(inputEnded)
 	}()
 	for {
-		now := time.Now()
-		if err := held.Check(); err != nil {
+		now, cancelled := time.Now(), ctx.Err()
+		if err := cmp.Or(held.Check(), cancelled); err != nil {
 			return err
 		}
 		printLine(now, held.Token(), held.Item())

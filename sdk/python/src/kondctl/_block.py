@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import threading
 from collections.abc import Callable
 from types import FrameType
@@ -9,10 +10,11 @@ from typing import TYPE_CHECKING, Self
 
 from . import _interrupter, _nesting
 from ._call import Call
-from ._child import Event, log
+from ._child import End, Event, log
 from ._command import Command
 from ._errors import Lost, UsageError
 from ._held import Held
+from ._outcome import end_after
 from ._with_statement import never_skipped
 
 if TYPE_CHECKING:
@@ -22,9 +24,9 @@ if TYPE_CHECKING:
 class Block:
     """Is entered once: by `with`, by `async with`, or by one of the `acquire`s."""
 
-    def __init__(self, command: Command) -> None:
+    def __init__(self, command: Command, *, reports_outcome: bool = True) -> None:
         self.has_begun = False
-        self._call = Call(_nesting.with_callers(command))
+        self._call = Call(_nesting.with_callers(dataclasses.replace(command, reports_outcome=reports_outcome)))
         self._canceller: Canceller | None = None
         self._interrupter: _interrupter.Interrupter | None = None
 
@@ -76,7 +78,7 @@ class Block:
             if self._interrupter:
                 self._interrupter.start()
 
-    def release(self, error: BaseException | None, succeeded: bool) -> None:
+    def release(self, error: BaseException | None, end: End) -> None:
         """Raises Lost if the claim was lost, unless the work ends with `error`."""
         self._stop_interrupting()
         _nesting.forget(self)
@@ -84,19 +86,19 @@ class Block:
             return
         if self._canceller:
             self._canceller.stop(error)
-        self._call.end(succeeded)
+        self._call.end(end)
         if error is None and (loss := self._call.loss()):
             raise Lost(loss)
         if self._interrupter and self._interrupter.has_raised(error):
             raise Lost(self._call.loss()) from error
 
-    async def release_async(self, error: BaseException | None, succeeded: bool) -> None:
+    async def release_async(self, error: BaseException | None, end: End) -> None:
         self._stop_interrupting()
         _nesting.forget(self)
         if self._call.is_inherited:
             return
         is_cancelled_by_loss = self._canceller and self._canceller.stop(error)
-        await self._call.end_async(succeeded)
+        await self._call.end_async(end)
         if (error is None or is_cancelled_by_loss) and (loss := self._call.loss()):
             raise Lost(loss) from error
 
@@ -122,7 +124,7 @@ class Block:
 
     @never_skipped
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
-        self.release(error, succeeded=error is None)
+        self.release(error, end_after(error))
 
     async def __aenter__(self) -> Held:
         grant = await self.acquire_async(_nesting.frame_of_block())
@@ -131,7 +133,7 @@ class Block:
 
     @never_skipped
     async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
-        await self.release_async(error, succeeded=error is None)
+        await self.release_async(error, end_after(error))
 
     def _begin(self, grant: Event, frame: FrameType | None) -> None:
         held = Held(self._call, grant)
@@ -152,7 +154,7 @@ class Acquired(Held):
         self._is_released = threading.Lock()  # the first release takes it for ever
 
     def release(self, *, succeeded: bool | None = None) -> None:
-        """Raises Lost if the claim was lost before. A Once records a success only with `succeeded=True`."""
+        """Raises Lost if the claim was lost before. Only a Once records `succeeded`, and records nothing for None."""
         try:
             self._block.release(None, self._claim_release(succeeded))
         except BaseException as error:
@@ -173,7 +175,7 @@ class Acquired(Held):
     @never_skipped
     def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         if self._is_released.acquire(blocking=False):
-            self._block.release(error, succeeded=error is None)
+            self._block.release(error, end_after(error))
 
     async def __aenter__(self) -> Self:
         self._block.cancel_task_at_loss()
@@ -182,7 +184,7 @@ class Acquired(Held):
     @never_skipped
     async def __aexit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
         if self._is_released.acquire(blocking=False):
-            await self._block.release_async(error, succeeded=error is None)
+            await self._block.release_async(error, end_after(error))
 
     def _fallback(self, _frame: FrameType) -> Callable[[], None]:
         return self._block.abandon
@@ -191,12 +193,14 @@ class Acquired(Held):
         if not isinstance(error, UsageError):  # after a second release, the first one may still be under way
             self._block.abandon()
 
-    def _claim_release(self, succeeded: bool | None) -> bool:
+    def _claim_release(self, succeeded: bool | None) -> End:
         command = self._call.command
         if self._call.is_inherited:
             raise UsageError(f"{command} is held by the process that forked this one: call release() there")
         if not self._is_released.acquire(blocking=False):
             raise UsageError(f"{command}: the claim {self.claim} is released already: call release() only once")
-        if succeeded is None and any(one.kind == "once" for one in command.parts):
-            log.warning("%s: release() without `succeeded` counts as a failure, so the work will run again", command)
-        return bool(succeeded)
+        if succeeded is not None:
+            return "succeeded" if succeeded else "failed"
+        if any(one.kind == "once" for one in command.parts):
+            log.warning("%s: release() without `succeeded` records no success, so the work will run again", command)
+        return "release"

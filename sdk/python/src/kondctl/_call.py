@@ -12,7 +12,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING
 
 from . import _channel
-from ._child import Child, Event, log, now
+from ._child import Child, End, Event, log, now
 from ._command import NO_WAIT, WINDOW, Command
 from ._errors import (
     AlreadyDone,
@@ -226,34 +226,34 @@ class Call:
     def listen(self, callback: Callable[[], object]) -> None:
         self._child.listen(callback)
 
-    def finish(self, succeeded: bool = False) -> None:
+    def finish(self, end: End = "release") -> None:
         """Lets kondctl release or withdraw the claim, and does not wait for that."""
         with self._lock:
             if not self._has_begun:
                 self._ended = ended(Terminated.exit_code, f"{self.command}: the wait was ended")
             elif not self._is_finishing and not self.is_inherited:
-                self._child.finish(succeeded)
+                self._child.finish(end)
             self._is_finishing = True
 
-    def end(self, succeeded: bool = False) -> None:
-        """Finishes, and waits until kondctl has ended. Work whose claim is lost has not succeeded."""
+    def end(self, end: End = "release") -> None:
+        """Finishes, and waits until kondctl has ended."""
         limit = now() + _PATIENCE
         try:
-            self.finish(succeeded and self.loss() is None)
+            self.finish(self._unless_lost(end))
             while not self._has_ended() and now() < limit:
                 self._child.wait(limit - now())
             self._kill_if_stuck()
         finally:
             self.close()
 
-    async def end_async(self, succeeded: bool = False) -> None:
+    async def end_async(self, end: End = "release") -> None:
         """As `end`. A cancellation is raised afterwards, because the loop or the process may end with it."""
         from asyncio import CancelledError
 
         cancelled = None
         limit = now() + _PATIENCE
         try:
-            self.finish(succeeded and self.loss() is None)
+            self.finish(self._unless_lost(end))
             while not self._has_ended() and now() < limit:
                 try:
                     await self.wait_async(limit - now())
@@ -271,6 +271,10 @@ class Call:
             with self._lock:
                 self._is_finishing = True
                 self._child.close()
+
+    def _unless_lost(self, end: End) -> End:
+        """Work whose claim is lost has neither succeeded nor failed."""
+        return end if end == "release" or self.loss() is None else "release"
 
     def _silent_at(self) -> float:
         return self._child.heard_at + _FULL_PIPE_PATIENCE

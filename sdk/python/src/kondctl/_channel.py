@@ -6,12 +6,12 @@ import os
 import threading
 from collections.abc import Callable, Iterator
 
-from ._child import Child, Event, Lock, drain
+from ._child import Child, End, Event, Lock, drain
 from ._command import Command
 from ._forks import per_process
 from ._pipes import flag_to_kill_parent
 from ._process import Process
-from ._program import find_program
+from ._program import find_program, takes_outcomes
 from ._remarks import Remarks, with_too_old_error
 from ._server import Inbox, Server
 
@@ -48,7 +48,7 @@ class Channel:
         command, servers = self._command, _servers()
         words = (*find_program(), *command.flag_words(_OF_CLUSTER))
         surroundings = _surroundings(command.flags.get("kubeconfig"))
-        request = _request(command)
+        request = _request(command, command.reports_outcome and takes_outcomes(words[0]))
         with _lock():
             while True:
                 known, server = servers.get(words, (None, None))
@@ -80,8 +80,10 @@ class Channel:
     def listen(self, callback: Callable[[], object]) -> None:
         self._server.listen(self._inbox, callback)
 
-    def finish(self, succeeded: bool) -> None:
-        self._server.finish(self._inbox, succeeded)
+    def finish(self, end: End) -> None:
+        if end == "failed" and not takes_outcomes(self._server.program):
+            end = "release"
+        self._server.finish(self._inbox, end)
 
     def give_up(self, kills: bool) -> None:
         self._server.give_up(self._inbox, kills)
@@ -91,10 +93,10 @@ class Channel:
             self._server.forget(self._inbox)
 
 
-def _request(command: Command) -> dict[str, object]:
+def _request(command: Command, reports_outcome: bool) -> dict[str, object]:
     def words(one: Command) -> list[str]:
         flags = {flag: value for flag, value in one.flags.items() if flag not in _OF_CLUSTER}
-        return one.words(flags)
+        return one.words({"outcome": reports_outcome or None, **flags})
 
     args = [*words(command), *([flag_to_kill_parent()] if command.kills_on_loss else [])]
     return {"args": args, "with": [words(one) for one in command.others], "callers": command.callers, "inside": command.inside}

@@ -7,10 +7,13 @@ import sys
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from typing import Any, Protocol
+from typing import Any, Literal, Protocol
 
 type Event = dict[str, Any]
 """A line of docs/stdio.md. Verbs that hold nothing have only `waiting` and `ended`, which may have a `result`."""
+
+type End = Literal["succeeded", "failed", "release"]
+"""How the work has ended, in the words of docs/stdio.md. After "release" its outcome is unknown."""
 
 log = logging.getLogger("kondctl")
 
@@ -65,11 +68,11 @@ class Child(Protocol):
     def listen(self, callback: Callable[[], object]) -> None:
         """As `watch`, but until `close`, and without a loop. Any thread may call back, with `shared_lock` held."""
 
-    def finish(self, succeeded: bool) -> None:
+    def finish(self, end: End) -> None:
         """Says that the work, or the wait, has ended. `ended` follows."""
 
     def give_up(self, kills: bool) -> None:
         """For a kondctl that does not answer: it gets no more calls. It is killed only if it has no other call."""
 
     def close(self) -> None:
-        """Ends the command as a failure if it still runs, without waiting, and frees all. It may be called again."""
+        """Ends the command without an outcome if it still runs, without waiting, and frees all. It may be called again."""

@@ -30,7 +30,7 @@ class _Reusable:
 
     def acquire(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> Acquired:
         """Returns a claim that is held until its `release`. For None the argument of the kind's function applies."""
-        block = Block(waiting_as(self._command, blocking, timeout))
+        block = Block(waiting_as(self._command, blocking, timeout), reports_outcome=False)
         try:
             return Acquired(block, block.acquire())
         except BaseException:
@@ -38,7 +38,7 @@ class _Reusable:
             raise
 
     async def acquire_async(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> Acquired:
-        block = Block(waiting_as(self._command, blocking, timeout))
+        block = Block(waiting_as(self._command, blocking, timeout), reports_outcome=False)
         try:
             return Acquired(block, await block.acquire_async())
         except BaseException:
@@ -120,6 +120,8 @@ class _Reusable:
 
 class Claim(_Reusable):
     """Use it by `with`, by `async with`, or as a decorator. Each use asks for a claim of its own.
+
+    A block that raises an exception counts as a failed holder, unless the exception cancels the work.
 
     Claims are not reentrant. A block that would wait for an enclosing block raises UsageError, or Timeout if it has a
     timeout. Inside an ExitStack, a new task or a child process it waits instead. So that a child process can detect

@@ -56,6 +56,7 @@ class Command:
     flags: Mapping[str, Any]
     kills_on_loss: bool = False
     interrupts_on_loss: bool = True  # applies to a block of the main thread that never checks
+    reports_outcome: bool = False  # each end but a success then costs a write
     callers: tuple[str, ...] = ()  # the claims of these kinds that cannot end before this command does
     inside: tuple[str, ...] = ()  # the UIDs of such claims of all kinds, for the search for deadlocks
     others: tuple[Command, ...] = ()  # more claims, which are held together with this one

@@ -6,7 +6,7 @@ import math
 import signal
 from collections.abc import Callable, Iterable
 
-from ._child import Event
+from ._child import End, Event
 from ._command import Command
 from ._pipes import Pipes
 from ._program import find_program
@@ -57,7 +57,7 @@ class Process:
     def listen(self, callback: Callable[[], object]) -> None:
         raise NotImplementedError("no `status` runs in the background")
 
-    def finish(self, succeeded: bool) -> None:
+    def finish(self, end: End) -> None:
         self._pipes.send_signal(signal.SIGTERM)
         self._pipes.stdin.close()
         self._pipes.send_signal(signal.SIGCONT)  # a stopped kondctl would not exit
@@ -68,5 +68,5 @@ class Process:
 
     def close(self) -> None:
         if self._pipes.popen and not self._pipes.stdin.closed:
-            self.finish(succeeded=False)
+            self.finish("release")
         self._pipes.close()

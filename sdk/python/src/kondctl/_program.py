@@ -21,6 +21,7 @@ WHAT_IT_NEEDS = (
 )
 
 _OLDEST_RELEASE = (0, 7)  # one minor version before that of this package
+_FIRST_WITH_OUTCOMES = (0, 8)
 _BUNDLE = Path(__file__).resolve().parent / "_bundle"
 _FOR_ANY_IMAGE = Path("/konductor/bin/kondctl")
 
@@ -38,11 +39,15 @@ def find_program() -> list[str]:
 
 
 def find_version_problem(program: str) -> str | None:
-    found = re.match(r"kondctl ((\d+)\.(\d+)\S*)", _printed_version(program))
-    if not found or (int(found[2]), int(found[3])) >= _OLDEST_RELEASE:
+    if not (version := _version_before(_OLDEST_RELEASE, program)):
         return None
     major, minor = _OLDEST_RELEASE
-    return f"{program} has the version {found[1]}, and this package needs kondctl {major}.{minor}.0 or later: {HOW_TO_INSTALL}"
+    return f"{program} has the version {version}, and this package needs kondctl {major}.{minor}.0 or later: {HOW_TO_INSTALL}"
+
+
+def takes_outcomes(program: str) -> bool:
+    """Whether the program has the flag --outcome and the end `failed`. The first call starts the program."""
+    return not _version_before(_FIRST_WITH_OUTCOMES, program)
 
 
 def run_bundled() -> None:
@@ -70,6 +75,12 @@ def _installed() -> list[str]:
         return [for_any_image]
     # A user who can write to these plugins can also write to this file, so their check would protect nothing.
     return [own, f"--trust-plugin-dir={_BUNDLE / 'lib/konductor/1'}"]
+
+
+def _version_before(release: tuple[int, int], program: str) -> str | None:
+    """Returns the program's version if that is known, and is older than `release`."""
+    found = re.match(r"kondctl ((\d+)\.(\d+)\S*)", _printed_version(program))
+    return found[1] if found and (int(found[2]), int(found[3])) < release else None
 
 
 @functools.cache

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from ._child import Event, log, now
+from ._child import End, Event, log, now
 from ._errors import Error, NotInstalled, UsageError
 from ._mark import marked_environment
 from ._pipes import Pipes
@@ -78,10 +78,10 @@ class Server:
             self._send(line)
             return True
 
-    def finish(self, inbox: Inbox, succeeded: bool) -> None:
+    def finish(self, inbox: Inbox, end: End) -> None:
         with self._lock:
             if inbox.id in self._inboxes and not inbox.has_ended:
-                self._send(json.dumps({"id": inbox.id, "end": "succeeded" if succeeded else "release"}).encode())
+                self._send(json.dumps({"id": inbox.id, "end": end}).encode())
 
     def give_up(self, inbox: Inbox, kills: bool) -> None:
         """kondctl does not end this call. It may still serve the others."""
@@ -92,7 +92,7 @@ class Server:
 
     def forget(self, inbox: Inbox) -> None:
         with self._lock:
-            self.finish(inbox, succeeded=False)
+            self.finish(inbox, "release")
             self._inboxes.pop(inbox.id, None)
             self._listened.discard(inbox)
             if self._reader and not self._listened:

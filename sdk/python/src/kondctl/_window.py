@@ -17,8 +17,8 @@ class Window:
     """It limits only the start of work. Each call requests a grant, because the stored phase may be out of date.
 
     No call uses a grant that is older than 6 s, for example after a freeze of the process. It requests a new grant.
-    `all_of` then releases and requests its other parts again, which a Once counts as a failure. A call that may not
-    wait repeats its request only once, and then behaves as if the Window were closed.
+    `all_of` then releases and requests its other parts again. A call that may not wait repeats its request only once,
+    and then behaves as if the Window were closed.
     """
 
     _command: Command

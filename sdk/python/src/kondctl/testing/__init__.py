@@ -5,8 +5,8 @@
         import_everything()
         assert quota.holders == 0
 
-The fake has no TTL, preemption, `whenBusy`, quorum of a Barrier, or third party's kind, and never kills your process.
-A call raises NotFound at once if the test has not created its object.
+The fake has no TTL, preemption, `whenBusy`, `pauseAfterFailures`, quorum of a Barrier, or third party's kind, and never
+kills your process. A call raises NotFound at once if the test has not created its object.
 """
 
 from ._fake import Fake

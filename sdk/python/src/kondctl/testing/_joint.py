@@ -7,7 +7,7 @@ import functools
 import threading
 from collections.abc import Callable
 
-from .._child import Event
+from .._child import End, Event
 from .._command import WINDOW, Command
 from .._errors import Lost
 from ._player import Player
@@ -24,7 +24,7 @@ class Joint:
         self._asked: list[Player] = []
         self._grants: dict[Player, Event] = {}
         self._loss: str | None = None
-        player.on_end = lambda: self._finish_parts(succeeded=False)
+        player.on_end = lambda: self._finish_parts("release")
 
     def ask_for_next(self) -> None:
         if lacking := [one for one in self._parts if one not in self._grants]:
@@ -49,7 +49,7 @@ class Joint:
     def _begin_again(self) -> None:
         """While a Window is closed, the call holds and requests nothing else."""
         self._parts = self._new_parts()
-        self._finish_parts(succeeded=False)
+        self._finish_parts("release")
         self._asked, self._grants = [], {}
         self.ask_for_next()
 
@@ -74,10 +74,10 @@ class Joint:
             case "ended" if part not in self._grants:
                 self._player.end(event["exitCode"], event["message"], retry_after=event["retryAfter"])
 
-    def _release(self, succeeded: bool) -> None:
-        self._finish_parts(succeeded and self._loss is None)
+    def _release(self, end: End) -> None:
+        self._finish_parts("release" if self._loss else end)
         self._player.end(Lost.exit_code if self._loss else 0, self._loss or "")
 
-    def _finish_parts(self, succeeded: bool) -> None:
+    def _finish_parts(self, end: End) -> None:
         for part in reversed(self._asked):
-            part.finish(succeeded)
+            part.finish(end)

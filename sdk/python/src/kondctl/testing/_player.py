@@ -7,7 +7,7 @@ import math
 import threading
 from collections.abc import Callable
 
-from .._child import Event, now
+from .._child import End, Event, now
 from .._command import NO_WAIT, Command
 from .._errors import Error, Terminated, Timeout
 
@@ -21,7 +21,7 @@ class Player:
         self.heard_at = -math.inf  # no pipe keeps an event back
         self.on_begin: Callable[[], object] = lambda: None
         self.on_say: Callable[[Event], object] = lambda _: None
-        self.on_finish: Callable[[bool], object] = lambda _: self.fail(Terminated, "the wait was ended")
+        self.on_finish: Callable[[End], object] = lambda _: self.fail(Terminated, "the wait was ended")
         self.on_end: Callable[[], object] = lambda: None
         self._lock = self.shared_lock = lock
         self._events: list[Event] = []
@@ -95,16 +95,16 @@ class Player:
             if self._events:
                 callback()
 
-    def finish(self, succeeded: bool) -> None:
+    def finish(self, end: End) -> None:
         with self._lock:
             if not self.has_ended:
-                self.on_finish(succeeded)
+                self.on_finish(end)
 
     def give_up(self, kills: bool) -> None:
-        self.finish(succeeded=False)
+        self.finish("release")
 
     def close(self) -> None:
-        self.finish(succeeded=False)
+        self.finish("release")
 
 
 def later(seconds: float, lock: threading.Condition, action: Callable[[], object]) -> threading.Timer:

@@ -8,7 +8,7 @@ import math
 import threading
 from datetime import UTC, datetime
 
-from .._child import now
+from .._child import End, now
 from .._errors import Busy, Lost, Refused, Timeout, UsageError
 from .._held import Held
 from .._status import NOTE_ANNOTATION
@@ -126,8 +126,8 @@ class FakeQueue:
             self._grant(request, player, next(_tokens), claim=request.name, units=request.units, given=",".join(request.items))
 
     def _grant(self, request: Request, player: Player, token: int, **members: object) -> None:
-        def release(succeeded: bool) -> None:
-            if succeeded:
+        def release(end: End) -> None:
+            if end == "succeeded":
                 self._rules.succeed(request)
             player.end()
 
