@@ -45,11 +45,12 @@ Character decode(std::string_view text) {
 }
 
 // Returns whether a character controls a terminal, changes the direction of writing, or is invisible.
+// The invisible U+200C and U+200D are not hidden, because they are ordinary spelling, as in Persian and in emoji.
 bool is_hidden(char32_t code) noexcept {
   const auto within = [code](char32_t first, char32_t last) { return code >= first && code <= last; };
   const bool is_control = code < 0x20 || within(0x7f, 0x9f);
-  const bool is_direction_mark_or_invisible =
-      code == 0x61c || within(0x200b, 0x200f) || within(0x2028, 0x202e) || within(0x2060, 0x206f) || code == 0xfeff;
+  const bool is_direction_mark_or_invisible = code == 0x61c || code == 0x200b || within(0x200e, 0x200f) ||
+                                              within(0x2028, 0x202e) || within(0x2060, 0x206f) || code == 0xfeff;
   return is_control || is_direction_mark_or_invisible;
 }
 

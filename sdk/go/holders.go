@@ -164,6 +164,9 @@ func heldBy(subject string, holders []ClaimStatus, now time.Time) string {
 	return text
 }
 
+// joiners undoes the escapes of two invisible characters that are ordinary spelling, as in Persian and in emoji.
+var joiners = strings.NewReplacer(`\\`, `\\`, `\u200c`, "\u200c", `\u200d`, "\u200d")
+
 // describeHolder returns `"ann" (for 3m5s, note "demo")`.
 func describeHolder(c ClaimStatus, now time.Time) string {
 	var facts []string
@@ -171,7 +174,7 @@ func describeHolder(c ClaimStatus, now time.Time) string {
 		facts = append(facts, fmt.Sprint("for ", max(now.Sub(c.Since), 0).Truncate(time.Second)))
 	}
 	if c.Note != "" {
-		facts = append(facts, "note "+strconv.Quote(c.Note))
+		facts = append(facts, "note "+joiners.Replace(strconv.Quote(c.Note)))
 	}
 	name := strconv.Quote(cmp.Or(c.Holder, c.Claim.Name))
 	if len(facts) == 0 {

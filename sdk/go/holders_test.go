@@ -29,9 +29,9 @@ func TestHoldersHaveTheirAgeAndTheirNoteAsText(t *testing.T) {
 	now := time.Unix(1705314600, 0)
 	holders := []ClaimStatus{
 		{Holder: "ann", Since: now.Add(-90500 * time.Millisecond), Note: "a \"demo\"\n\x1b[2J\u202e"},
-		{Holder: "bob", Since: now.Add(time.Minute)}, // our clock is behind
+		{Holder: "bob", Since: now.Add(time.Minute), Note: "a\u200cb\\u200d"}, // our clock is behind
 	}
-	want := `it was held by "ann" (for 1m30s, note "a \"demo\"\n\x1b[2J\u202e"), "bob" (for 0s)`
+	want := `it was held by "ann" (for 1m30s, note "a \"demo\"\n\x1b[2J\u202e"), "bob" (for 0s, note "a` + "\u200c" + `b\\u200d")`
 	if got := heldBy("it was", holders, now); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -1,7 +1,7 @@
 // Lays a graph out in rows, after Sugiyama: each node is below all that it waits for. Sizes are pixels.
 
 export const BOX_HEIGHT = 48;
-const BOX_WIDTH = {most: 224, least: 190, leastOnPhone: 140};
+const BOX_WIDTH = {usual: 224, least: 190, leastOnPhone: 140};
 const PHONE = 500;
 const GAP = {x: 14, y: 32};
 const ARROW = 7;
@@ -45,8 +45,9 @@ export function rowNumbers(ids, edges) {
 /**
  * Places boxes {id, row} in at most the width `room`: {width, height, places, lines}.
  * `places` are {box, left, top, width} in reading order, and `lines` are {edge, path, arrow} with SVG paths.
+ * Boxes grow to the width `wanted` if there is room.
  */
-export function layOut(boxes, edges, room) {
+export function layOut(boxes, edges, room, wanted = 0) {
   const rows = Array.from({length: Math.max(...boxes.map(box => box.row)) + 1}, () => []);
   const slots = new Map();
   const slotFor = (key, row, box) => {
@@ -73,7 +74,7 @@ export function layOut(boxes, edges, room) {
   });
 
   const widthIn = row => (room - (row.length - 1) * GAP.x) / row.filter(slot => slot.box).length;
-  const boxWidth = Math.floor(Math.min(BOX_WIDTH.most, ...rows.map(widthIn)));
+  const boxWidth = Math.floor(Math.min(Math.max(BOX_WIDTH.usual, wanted), ...rows.map(widthIn)));
   const filled = rows.flat().filter(slot => slot.box);
   filled.forEach(slot => { slot.width = boxWidth; });
   for (let sweep = 0; sweep < SWEEPS; sweep++) {

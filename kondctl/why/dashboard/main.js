@@ -122,8 +122,7 @@ function navigate() {
 }
 
 function applyFilter() {
-  const view = state.route.view === "primitive" ? {view: "overview", id: ""} : {};
-  history.replaceState(null, "", href(state.route, {...view, filter: element("filter").value, page: 0}));
+  history.replaceState(null, "", href(state.route, {filter: element("filter").value, page: 0}));
   navigate();
 }
 

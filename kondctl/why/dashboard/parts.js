@@ -1,19 +1,22 @@
 // The pieces that several views share.
+import {traitsOf} from "./claims.js";
 import {h} from "./dom.js";
-import {isBroken, traitsOf} from "./picture.js";
+import {conditionsOf, isBroken} from "./picture.js";
 import {href, hrefOfView} from "./route.js";
+import {withTimes} from "./sentences.js";
 import {label, number, withoutReason} from "./words.js";
 
 const MOST_SEGMENTS = 20; // of a bar; more units than these are one piece
 const MOST_STOPPED = 5;
 const MARKS = {OwnersDecision: {tone: "attention", words: "owner's decision"}, EndsWork: {tone: "bad", words: "ends work"}};
+const CONDITIONS = {Paused: "paused", HoldersFailing: "holders fail"};
 const SIGNS = {good: "✓", attention: "●", bad: "✕", none: "○"};
 
 export const percent = value => `${value.toFixed(2)}%`;
 
 export function toneOf(node) {
   if (isBroken(node)) return "bad";
-  return node.waiting > 0 ? "attention" : node.tone;
+  return node.waiting > 0 || conditionsOf(node).length > 0 ? "attention" : node.tone;
 }
 
 /** Shows a node's tone by shape too. The words beside it say the same to a screen reader. */
@@ -22,6 +25,17 @@ export const sign = node => h("span", {class: `sign ${toneOf(node)}`, "aria-hidd
 export const deadlockBadge = node => Boolean(node.deadlocked) && h("span", {class: "badge bad"}, "deadlock");
 
 export const causeBadge = ({cause}) => Boolean(cause) && h("span", {class: "badge bad"}, cause.reason);
+
+/** A pause by hand is no fault. */
+export const toneOfCondition = ({reason}) => reason === "PausedByUser" ? "attention" : "bad";
+
+export const conditionBadges = node =>
+  conditionsOf(node).map(one => [h("span", {class: `badge ${toneOfCondition(one)}`, title: one.message}, CONDITIONS[one.type]), " "]);
+
+export const placeOf = (claim, primitive) => claim.place ? `${claim.place} of ${number(primitive.waiting)}` : "";
+
+/** Shown only in a narrow window, in place of the columns that are optional. */
+export const ifNarrow = (...content) => h("span", {class: "narrow"}, content);
 
 /** A node's name, with its namespace unless the whole page is about that one. */
 function nameOf({picture}, node) {
@@ -42,7 +56,7 @@ export const traits = claim =>
   traitsOf(claim).length > 0 && h("span", {class: "traits"}, traitsOf(claim).map(text => [h("span", {title: text}, text), " "]));
 
 /** The text of `--note`. It is never a link, because anybody who may create a claim can write it. */
-export const claimNote = claim => Boolean(claim.note) && h("span", {class: "claim-note"}, claim.note);
+export const claimNote = claim => Boolean(claim.note) && h("span", {class: "claim-note"}, h("bdi", {}, claim.note));
 
 /** Use or progress. Without a known limit, any use fills the bar. */
 export function bar(primitive) {
@@ -98,6 +112,6 @@ export function curesOf({cures = [], stops = []}) {
 }
 
 /** A cause that `why` names. */
-export const finding = (cause, tone) => h("div", {key: cause.reason, class: `notice ${tone}`},
-  h("p", {}, h("strong", {}, `${cause.reason}:`), " ", withoutReason(cause.reason, cause.message)),
+export const finding = (state, cause, tone) => h("div", {key: cause.reason, class: `notice ${tone}`},
+  h("p", {}, h("strong", {}, `${cause.reason}:`), " ", withTimes(state, withoutReason(cause.reason, cause.message))),
   curesOf(cause));

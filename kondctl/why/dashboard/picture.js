@@ -1,15 +1,19 @@
 // The page's copy of what kondctl knows, and the lists that the views take from it.
+import {waitingClaims, withWholeLists} from "./claims.js";
 import {compareText, label} from "./words.js";
 
-export const NO_PICTURE = {version: 0, now: 0, cluster: "", namespace: "", stale: null, alerts: [], hidden: [], nodes: new Map()};
+export const NO_PICTURE = {
+  version: 0, now: 0, cluster: "", namespace: "", stale: null, alerts: [], hidden: [], nodes: new Map(), claims: new Map(),
+};
 
 /** The picture after an answer of `state`. `nodes` stays the same object if no node has changed. */
 export function applyUpdate(picture, {full, nodes: changed, removed, ...rest}) {
-  if (!full && changed.length + removed.length === 0) return {...rest, nodes: picture.nodes};
-  const nodes = new Map(full ? [] : picture.nodes);
-  for (const id of removed) nodes.delete(id);
-  for (const node of changed) nodes.set(node.id, node);
-  return {...rest, nodes};
+  if (!full && changed.length + removed.length === 0) return {...rest, nodes: picture.nodes, claims: picture.claims};
+  const [nodes, claims] = [picture.nodes, picture.claims].map(known => new Map(full ? [] : known));
+  for (const id of removed) (claims.has(id) ? claims : nodes).delete(id);
+  for (const one of changed) (one.role === "claim" ? claims : nodes).set(one.id, one);
+  for (const [id, further] of Map.groupBy(claims.values(), entry => entry.of)) nodes.set(id, withWholeLists(nodes.get(id), further));
+  return {...rest, nodes, claims};
 }
 
 /** For a function of an object that never changes, and of strings. Remembers the last result for each object. */
@@ -31,6 +35,9 @@ export function nodeOf(nodes, id) {
 
 export const isBroken = node => Boolean(node.deadlocked || node.tone === "bad");
 
+/** Those of Paused and HoldersFailing that are true. */
+export const conditionsOf = node => node.conditions || [];
+
 export const awaitedLinks = node => node.links.filter(link => link.kind === "waits" && !link.met);
 
 /** A private primitive is the list of one worker, such as a Job's `after`. These links lead straight to what is on that list. */
@@ -39,10 +46,11 @@ export const directLinks = (nodes, node) => node.links.flatMap(link => {
   return list.private ? list.links.map(need => ({...need, met: link.met || need.met})) : link;
 });
 
-/** The broken ones first, then the longest queues. */
+/** The broken ones first, then those that are paused or whose holders fail, then the longest queues. */
 export const primitivesOf = cached(nodes => [...nodes.values()]
   .filter(node => node.role === "primitive" && !node.private)
-  .sort((a, b) => isBroken(b) - isBroken(a) || b.waiting - a.waiting || compareText(a.id, b.id)));
+  .sort((a, b) => isBroken(b) - isBroken(a) || conditionsOf(b).length - conditionsOf(a).length || b.waiting - a.waiting
+    || compareText(a.id, b.id)));
 
 /**
  * A row for each primitive that a worker waits for. A Job with a wrong request waits for none.
@@ -53,15 +61,15 @@ function waitsOfWorker(nodes, worker) {
   if (worker.since && worker.links.every(link => link.met)) {
     return [{worker, awaited: [], since: worker.since, message: cause || worker.state}];
   }
-  return awaitedLinks(worker).map(link => {
-    const primitive = nodeOf(nodes, link.to);
-    const entry = (primitive.queue || []).find(one => one.id === worker.id) || {}; // only the head of a long queue is known
+  return [...Map.groupBy(awaitedLinks(worker), link => link.to)].flatMap(([to, links]) => links.map((_, index) => {
+    const primitive = nodeOf(nodes, to);
+    const entry = waitingClaims(primitive, worker.id)[index] || {};
     const awaited = primitive.private ? primitive.links.filter(need => !need.met).map(need => nodeOf(nodes, need.to)) : [primitive];
     const said = primitive.private ? primitive.cause && primitive.cause.message : entry.message;
     const since = entry.since || worker.since;
     const message = cause || said || primitive.state;
-    return {worker, primitive, awaited, traits: link.traits, note: link.note, place: entry.place, since, message};
-  });
+    return {worker, primitive, awaited, traits: entry.traits, note: entry.note, place: entry.place, behind: entry.behind, since, message};
+  }));
 }
 
 /** The oldest first. */
@@ -78,8 +86,5 @@ export function filtered(items, filter, textsOf) {
     return words.every(word => text.includes(word));
   });
 }
-
-/** The key, item and priority of a holder or of a wait. */
-export const traitsOf = claim => claim.traits || [];
 
 export const namesOf = node => [node.namespace, label(node)];

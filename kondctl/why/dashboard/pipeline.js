@@ -2,6 +2,7 @@
 // An edge is {from, to, met, orders, behind}: `from` waits for `to`, or has waited for it. A primitive waits for its holders.
 // If only some holders of `to` are in the way, such as those with the same key, `behind` has their ids.
 // Only edges with `orders` join nodes to a pipeline. So two pipelines stay two if they share a limit.
+import {holdersOf, waitingClaims} from "./claims.js";
 import {rowNumbers} from "./layout.js";
 import {awaitedLinks, cached, directLinks, isBroken, nodeOf} from "./picture.js";
 import {compareText, label} from "./words.js";
@@ -11,8 +12,8 @@ const isBlocked = node => Boolean(node.since) || (ordersWork(node) && node.used 
 
 function edgesFrom(nodes, node) {
   const orders = link => link.kind !== "waits" || ordersWork(nodeOf(nodes, link.to));
-  const behind = link => ((nodeOf(nodes, link.to).queue || []).find(entry => entry.id === node.id) || {}).behind;
-  const holders = node.mode === "granted" ? [...new Set(node.holders.map(holder => holder.id))] : [];
+  const behind = link => (waitingClaims(nodeOf(nodes, link.to), node.id)[0] || {}).behind;
+  const holders = node.mode === "granted" ? [...new Set(holdersOf(node).map(holder => holder.id))] : [];
   return [
     ...directLinks(nodes, node).map(link => ({from: node.id, to: link.to, met: link.met, orders: orders(link), behind: behind(link)})),
     ...holders.map(to => ({from: node.id, to, met: false, orders: false})),

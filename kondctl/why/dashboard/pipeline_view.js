@@ -6,6 +6,7 @@ import {commandLine, empty, noMatch, note, opensWhy, paged, sign, table, toneOf,
 import {cached, filtered, isBroken, namesOf} from "./picture.js";
 import {pipelinesOf} from "./pipeline.js";
 import {href} from "./route.js";
+import {withTimes} from "./sentences.js";
 import {age, label, number, shortLabel} from "./words.js";
 
 const PAGE_SIZE = 6;
@@ -19,7 +20,8 @@ const pixels = sizes => Object.fromEntries(Object.entries(sizes).map(([name, val
 const drawingOf = cached((pipeline, why, id, filter, room) => {
   const {boxes, edges, path, chosen} = folded(pipeline, {why, id, filter}, columnsIn(room));
   edges.sort((a, b) => a.blocking - b.blocking); // the blocking path is painted last
-  return {path, chosen, ...layOut(boxes, edges, room)};
+  const letters = Math.max(...boxes.map(box => box.nodes.length === 1 ? label(box.nodes[0]).length : 0));
+  return {path, chosen, ...layOut(boxes, edges, room, Math.ceil(letters * LETTER_WIDTH) + BOX_PADDING + 1)};
 });
 
 export function pipelinesView(state) {
@@ -65,11 +67,11 @@ function pipelineCard(state, pipeline) {
 /** An owner such as a Deployment has no state of its own. */
 const onlyWaits = node => Boolean(node.since) && ["waits", ""].includes(node.state);
 
-const stateOf = (node, now) => onlyWaits(node) ? `has waited ${age(node.since, now)}` : node.state;
+const stateOf = (state, node) => onlyWaits(node) ? `has waited ${age(node.since, state.picture.now)}` : withTimes(state, node.state);
 
 function faceOfNode(state, node, subject, width) {
   const isElsewhere = Boolean(node.namespace) && node.namespace !== subject.namespace;
-  const words = [isElsewhere && `in ${node.namespace}`, stateOf(node, state.picture.now)].filter(Boolean).join(", ");
+  const words = [isElsewhere && `in ${node.namespace}`, stateOf(state, node)].filter(Boolean).join(", ");
   return {
     link: opensWhy(state, node.id),
     classes: `${node.role} ${toneOf(node)}${node.id === subject.id ? " subject" : ""}`,
@@ -107,7 +109,7 @@ function boxLink(nodes, path, place, face) {
 function foldedList(state, nodes) {
   const columns = [
     ["", "Name", node => h("span", {class: "line"}, sign(node), whyLink(state, node))],
-    ["", "State", node => stateOf(node, state.picture.now)],
+    ["", "State", node => stateOf(state, node)],
   ];
   return h("div", {class: "unfolded"}, table(columns, nodes.slice(0, MOST_LISTED), node => node.id),
     nodes.length > MOST_LISTED && note(`${number(nodes.length - MOST_LISTED)} more are not listed.`));

@@ -1,12 +1,19 @@
 // One primitive: its timeline, its holders, its queue, and the pipeline that it is in.
+import {holdersOf, queueOf, textsOfClaim} from "./claims.js";
 import {h} from "./dom.js";
-import {bar, card, claimNote, deadlockBadge, empty, finding, note, opensWhy, table, traits, whyLink} from "./parts.js";
-import {nodeOf} from "./picture.js";
+import {
+  bar, card, claimNote, deadlockBadge, empty, finding, ifNarrow, note, opensWhy, table, toneOfCondition, traits, whyLink,
+} from "./parts.js";
+import {conditionsOf, filtered, namesOf, nodeOf} from "./picture.js";
 import {pipelinesOf} from "./pipeline.js";
 import {pipelineCards} from "./pipeline_view.js";
-import {hrefOfView} from "./route.js";
+import {href, hrefOfView} from "./route.js";
+import {withTimes} from "./sentences.js";
 import {timelineCard} from "./timeline_view.js";
 import {age, label, number} from "./words.js";
+
+const MOST_HOLDERS = 100;
+const MOST_WAITING = 50;
 
 export function primitiveView(state) {
   const {picture, route} = state;
@@ -19,9 +26,10 @@ export function primitiveView(state) {
     h("div", {key: "title", class: "title"},
       h("h1", {}, label(primitive), h("span", {class: "namespace"}, ` ${primitive.namespace}`)),
       bar(primitive),
-      h("span", {}, deadlockBadge(primitive), primitive.state),
+      h("span", {}, deadlockBadge(primitive), withTimes(state, primitive.state)),
       h("a", {...opensWhy(state, primitive.id), class: "button"}, "Ask why")),
-    Boolean(primitive.cause) && finding(primitive.cause, "bad"),
+    Boolean(primitive.cause) && finding(state, primitive.cause, "bad"),
+    conditionNotices(state, primitive),
     !primitive.private && timelineCard(state, primitive),
     primitive.mode === "granted" && holdersCard(state, primitive),
     queueCard(state, primitive),
@@ -29,25 +37,35 @@ export function primitiveView(state) {
   ];
 }
 
-function holdersCard(state, {holders, holding}) {
+/** The cause may say the same as a condition. */
+function conditionNotices(state, primitive) {
+  const isCause = ({type, reason}) => Boolean(primitive.cause) && [type, reason].includes(primitive.cause.reason);
+  return conditionsOf(primitive).filter(one => !isCause(one))
+    .map(one => finding(state, {reason: one.type, message: one.message}, toneOfCondition(one)));
+}
+
+function holdersCard(state, primitive) {
   const columns = [
     ["", "Holder", holder => workerCell(state, holder)],
     ["optional muted", "Claim", holder => holder.claim],
     ["figure", "Units", holder => number(holder.units)],
     ["figure", "Held", holder => age(holder.since, state.picture.now)],
   ];
-  return listCard("Holders", columns, holders, holding, "Nobody holds it.");
+  return listCard(state, primitive, columns,
+    {heading: "Holders", entries: holdersOf(primitive), total: primitive.holding, most: MOST_HOLDERS, ifEmpty: "Nobody holds it."});
 }
 
-function queueCard(state, {queue, waiting}) {
+function queueCard(state, primitive) {
+  const reasonOf = entry => withTimes(state, entry.message || primitive.state);
   const columns = [
     ["place", "Place", entry => entry.place || ""],
-    ["", "Name", entry => workerCell(state, entry)],
-    ["reason", "Reason", entry => entry.message],
+    ["", "Name", entry => [workerCell(state, entry), ifNarrow(reasonOf(entry))]],
+    ["reason optional", "Reason", reasonOf],
     ["figure optional", "Units", entry => entry.units ? number(entry.units) : ""],
     ["figure", "Waited", entry => age(entry.since, state.picture.now)],
   ];
-  return listCard("Queue", columns, queue, waiting, "Nothing waits for it.");
+  return listCard(state, primitive, columns,
+    {heading: "Queue", entries: queueOf(primitive), total: primitive.waiting, most: MOST_WAITING, ifEmpty: "Nothing waits for it."});
 }
 
 function workerCell(state, claim) {
@@ -55,9 +73,18 @@ function workerCell(state, claim) {
   return [h("span", {class: "line"}, whyLink(state, worker), deadlockBadge(worker)), traits(claim), claimNote(claim)];
 }
 
-/** kondctl sends only the head of a long list, and its `total` length. */
-function listCard(heading, columns, entries, total, ifEmpty) {
+/** `total` also counts the claims that the user may not read. The filter sees all entries, and the card then shows the first. */
+function listCard({route}, primitive, columns, {heading, entries, total, most, ifEmpty}) {
+  const found = filtered(entries, route.filter, claim => [...namesOf(primitive), ...textsOfClaim(claim)]);
+  const shown = found.slice(0, most);
+  const unmatched = entries.length - found.length;
+  const unlisted = total - unmatched - shown.length;
+  const counted = (count, one, many) => `${number(count)} ${count === 1 ? one : many}`;
   return card(heading, [heading, " ", h("span", {class: "count"}, number(total))],
-    entries.length > 0 ? table(columns, entries, entry => entry.claim || entry.id) : note(ifEmpty),
-    total > entries.length && note(`${number(total - entries.length)} more are not listed.`));
+    shown.length > 0 && table(columns, shown, entry => entry.claim || entry.id),
+    total === 0 && shown.length === 0 && note(ifEmpty),
+    unlisted > 0 && note(counted(unlisted, "more is", "more are"), " not listed.",
+      found.length > most && " Use the filter to find a claim."),
+    unmatched > 0 && note(counted(unmatched, "claim is", "claims are"), " outside the filter. ",
+      h("a", {href: href(route, {filter: ""})}, "Clear the filter")));
 }

@@ -2,8 +2,8 @@
 
 const TIMEOUT = 30000; // without a byte. A large answer through a slow tunnel may take much longer
 
-/** The parsed answer, or null for a 404. Throws if there is no answer. `onProgress` gets the number of bytes so far. */
-async function get(path, query, onProgress = () => {}) {
+/** The parsed answer, or null for the status `absent`. Throws if there is no answer. `onProgress` gets the number of bytes so far. */
+async function get(path, query, absent, onProgress = () => {}) {
   const request = new AbortController();
   const startTimer = () => setTimeout(() => request.abort(), TIMEOUT);
   let timer = startTimer();
@@ -16,7 +16,7 @@ async function get(path, query, onProgress = () => {}) {
   }});
   try {
     const response = await fetch(`${path}?${query}`, {signal: request.signal});
-    if (response.status === 404) return null;
+    if (response.status === absent) return null;
     if (!response.ok) throw new Error(`HTTP status ${response.status}`);
     return await new Response(response.body.pipeThrough(counter)).json();
   } finally {
@@ -25,7 +25,7 @@ async function get(path, query, onProgress = () => {}) {
 }
 
 /** Null if the secret is wrong: another kondctl listens on the port. */
-export const fetchUpdate = (version, onProgress) => get("state", `since=${version}`, onProgress);
+export const fetchUpdate = (version, onProgress) => get("state", `since=${version}`, 404, onProgress);
 
 /** Null if the node is gone. */
-export const fetchWhy = id => get("why", `id=${encodeURIComponent(id)}`);
+export const fetchWhy = id => get("why", `id=${encodeURIComponent(id)}`, 410);

@@ -2,6 +2,7 @@
 
 // Control characters, and those that change the direction of the text around them.
 const INVISIBLE = /[\p{Cc}\p{Bidi_Control}]/gu;
+const DAY = 86400000; // milliseconds
 
 /** As kubectl writes ages: "90s", "4m12s", "14m", "3h10m". */
 export function duration(milliseconds) {
@@ -20,6 +21,14 @@ export const age = (since, now) => since ? duration(now - since) : "";
 
 /** The time of day, in the viewer's zone. */
 export const clock = time => new Date(time).toTimeString().slice(0, 8);
+
+/** A time in the viewer's zone, and how far away it is: "Wed 04:00 (in 2d18h)". */
+export function moment(time, now) {
+  const distance = Math.abs(time - now);
+  const day = distance < 6 * DAY ? {weekday: "short"} : {day: "numeric", month: "short", year: "numeric"};
+  const relative = time > now ? `in ${duration(distance)}` : `${duration(distance)} ago`;
+  return `${new Date(time).toLocaleDateString("en-GB", day)} ${clock(time).slice(0, 5)} (${relative})`;
+}
 
 export const number = value => value.toLocaleString("en");
 

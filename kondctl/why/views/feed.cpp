@@ -1,7 +1,9 @@
 #include "kondctl/why/views/feed.hpp"
 
 #include "core/decision/made_for_job.hpp"
+#include "core/model/reasons.hpp"
 #include "kondctl/protocol/create/holder_note.hpp"
+#include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/why/advice/findings.hpp"
 #include "kondctl/why/graph/imposed_rules.hpp"
 #include "kondctl/why/views/why_report.hpp"
@@ -13,6 +15,7 @@
 #include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
+#include <ranges>
 
 // update() serializes each node of the wait-for graph, and remembers the version in which its JSON last changed.
 // changes() joins the stored strings. The scripts in kondctl/why/dashboard read this JSON.
@@ -22,6 +25,7 @@ namespace {
 
 using nlohmann::json;
 
+// A primitive's JSON has the heads of its lists. Each further claim has its own entry, which a handoff does not change.
 constexpr std::size_t max_holders = 100;
 constexpr std::size_t max_in_queue = 50;
 constexpr std::size_t max_blockers = 10;     // of one claim
@@ -83,6 +87,28 @@ json claim_of(const Graph& graph, const Snapshot& cluster, LinkId id) {
   return claim;
 }
 
+/// A claim has no message if it would only repeat the state of its primitive, which changes more often.
+json waiting_claim_of(const Graph& graph, const Snapshot& cluster, LinkId id) {
+  const Link& link = graph.links[id];
+  json claim = claim_of(graph, cluster, id);
+  if (std::string message = graph.explain_unmet_wait(link); message != graph.nodes[link.to].state)
+    claim["message"] = std::move(message);
+  add_blockers(graph, link, claim);
+  return claim;
+}
+
+json failure_conditions_of(const Snapshot& cluster, const Node& node) {
+  json conditions = json::array();
+  const auto* stored = cluster.primitive_at(node);
+  if (stored == nullptr) return conditions;
+  for (const char* type : {core::paused_condition, core::holders_failing})
+    if (const json* condition = condition_with(*stored->primitive.object, type, "True"))
+      conditions.push_back({{"type", type},
+                            {"reason", kube::one_line(kube::text_at(*condition, "reason"))},
+                            {"message", kube::one_line(kube::text_at(*condition, "message"))}});
+  return conditions;
+}
+
 void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, json& shown) {
   const Node& node = graph.nodes[id];
   const auto& primitive = node.as<PrimitiveNode>();
@@ -93,6 +119,8 @@ void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, 
   shown["capacity"] = primitive.capacity ? json(*primitive.capacity) : json();
   shown["holding"] = holders.size();
   shown["waiting"] = primitive.waiting;
+  shown["places"] = primitive.positions;
+  shown["conditions"] = failure_conditions_of(cluster, node);
   json& held = shown["holders"];
   held = json::array();
   for (std::size_t i = 0; i < std::min(holders.size(), max_holders); ++i)
@@ -101,10 +129,8 @@ void describe_primitive(const Graph& graph, const Snapshot& cluster, NodeId id, 
   queue = json::array();
   for (std::size_t i = 0; i < std::min(primitive.queue.size(), max_in_queue); ++i) {
     const Link& link = graph.links[primitive.queue[i]];
-    json& line = queue.emplace_back(claim_of(graph, cluster, primitive.queue[i]));
+    json& line = queue.emplace_back(waiting_claim_of(graph, cluster, primitive.queue[i]));
     line["place"] = link.position() == 0 ? json() : json(link.position());
-    line["message"] = graph.explain_unmet_wait(link);
-    add_blockers(graph, link, line);
   }
 }
 
@@ -137,7 +163,6 @@ json node_of(const Graph& graph, const Snapshot& cluster, NodeId id) {
     // The names are those of WaitLink, HoldLink, DependencyLink and ChildLink.
     line["kind"] = name_of_index(link.type.index(), {"waits", "", "needs", "runs"});
     line["met"] = link.is_met;
-    if (link.is<WaitLink>()) add_traits(graph, cluster, link_id, line);
   }
   if (node.is<PrimitiveNode>()) describe_primitive(graph, cluster, id, shown);
   return shown;
@@ -168,13 +193,51 @@ json alerts_in(const LiveGraph& live) {
 
 }  // namespace
 
+Feed::Entry& Feed::keep(const std::string& id) {
+  Entry& entry = entries_[id];
+  entry.seen = version_;
+  if (entry.number == 0) entry.number = ++last_number_;
+  return entry;
+}
+
+void Feed::store(Entry& entry, const json& shown) const {
+  std::string text = text_of(shown);
+  if (text == entry.json) return;
+  entry.json = std::move(text);
+  entry.changed = version_;
+}
+
+json Feed::add_further_claims(const Graph& graph, const Snapshot& cluster, NodeId id) {
+  const Node& primitive = graph.nodes[id];
+  const auto add = [&](LinkId link_id, json claim) {
+    const Link& link = graph.links[link_id];
+    const std::string claim_id =
+        fmt::format("claim {} {} {}", primitive.id, graph.nodes[link.worker()].id, link.claim().object.name);
+    Entry& entry = keep(claim_id);
+    json shown;
+    shown["id"] = claim_id;
+    shown["role"] = "claim";
+    shown["of"] = primitive.id;
+    shown["number"] = entry.number;
+    shown["holds"] = link.is<HoldLink>();
+    shown["claim"] = std::move(claim);
+    store(entry, shown);
+    return entry.number;
+  };
+  const std::vector<LinkId> holders = graph.open_links<HoldLink>(id);
+  for (const LinkId link : holders | std::views::drop(max_holders)) add(link, claim_of(graph, cluster, link));
+  json tail = json::array();
+  for (const LinkId link : primitive.queue() | std::views::drop(max_in_queue))
+    tail.push_back(add(link, waiting_claim_of(graph, cluster, link)));
+  return tail;
+}
+
 void Feed::update(const Graph& graph, const Snapshot& cluster) {
   ++version_;
   for (const NodeId id : shown_nodes(graph)) {
-    Entry& entry = entries_[graph.nodes[id].id];
-    entry.seen = version_;
-    if (std::string text = text_of(node_of(graph, cluster, id)); text != entry.json)
-      entry = {.json = std::move(text), .changed = version_, .seen = version_};
+    json shown = node_of(graph, cluster, id);
+    if (graph.nodes[id].is<PrimitiveNode>()) shown["tail"] = add_further_claims(graph, cluster, id);
+    store(keep(graph.nodes[id].id), shown);
   }
   std::erase_if(entries_, [this](const auto& entry) {
     const bool is_gone = entry.second.seen != version_;

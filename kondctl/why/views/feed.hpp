@@ -3,6 +3,8 @@
 #include "kondctl/why/graph/snapshot.hpp"
 #include "kondctl/why/views/live_graph.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <cstdint>
 #include <deque>
 #include <string>
@@ -26,12 +28,19 @@ class Feed {
     std::string json;
     std::uint64_t changed = 0;  // the version that last changed the node
     std::uint64_t seen = 0;     // the last version that had the node
+    std::uint64_t number = 0;   // a short name for the id
   };
+
+  [[nodiscard]] Entry& keep(const std::string& id);
+  void store(Entry& entry, const nlohmann::json& shown) const;
+  /// Gives each claim beyond the heads of a primitive's lists an entry. Returns the numbers of the waiting ones.
+  [[nodiscard]] nlohmann::json add_further_claims(const Graph& graph, const Snapshot& cluster, NodeId id);
 
   std::string cluster_name_;  // the page shows it
   std::uint64_t version_ = 0;
+  std::uint64_t last_number_ = 0;
   std::uint64_t complete_from_ = 1;                            // `removed_` has every removal after this version
-  std::unordered_map<std::string, Entry> entries_;             // by Node::id
+  std::unordered_map<std::string, Entry> entries_;             // by Node::id, or by the id of a claim
   std::deque<std::pair<std::uint64_t, std::string>> removed_;  // version and Node::id, the oldest first
 };
 

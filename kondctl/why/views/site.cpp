@@ -1,5 +1,6 @@
 #include "kondctl/why/views/site.hpp"
 
+#include "kondctl/protocol/create/holder_note.hpp"
 #include "kondctl/why/views/why_report.hpp"
 #include "kube/values/text.hpp"
 
@@ -8,11 +9,12 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <set>
 #include <utility>
 
 // The site has three routes below /SECRET/:
 // - `state?since=VERSION` returns the nodes of the wait-for graph that have changed since that version.
-// - `why?id=ID` returns the report of `kondctl why` about one node, as JSON.
+// - `why?id=ID` returns the report of `kondctl why` about one node, as JSON, or 410 if the node is gone.
 // - Every other name is a file of the page, which the build has embedded in the program.
 
 namespace konductor::kondctl {
@@ -65,11 +67,31 @@ std::string value_in(std::string_view query, const std::string& name) {
   return value;
 }
 
+bool mentions(const ChainLine& line, const std::string& text) {
+  return line.text.contains(text) ||
+         std::ranges::any_of(line.children, [&](const ChainLine& child) { return mentions(child, text); });
+}
+
+/// Lists the notes that the chain quotes, so that the page can show them without their escapes.
+nlohmann::json notes_in(const ChainLine& chain, const Graph& graph) {
+  nlohmann::json notes = nlohmann::json::array();
+  std::set<std::string_view> seen;
+  for (const Link& link : graph.links) {
+    const std::string& note = link.claim().note;
+    if (!seen.insert(note).second) continue;
+    if (const std::string quoted = quoted_note(note); !quoted.empty() && mentions(chain, quoted))
+      notes.push_back({{"quoted", quoted}, {"text", printable_note(note)}});
+  }
+  return notes;
+}
+
 SiteResponse why(const std::string& id, const LiveGraph& live) {
   const Graph& graph = live.graph;
   const auto node = graph.ids.find(id);
-  if (node == graph.ids.end()) return {404, "this object is gone\n"};
-  const nlohmann::json report = as_json(why_report(graph, {node->second}, live.known_until()), graph);
+  if (node == graph.ids.end()) return {410, "this object is gone\n"};
+  const WhyReport found = why_report(graph, {node->second}, live.known_until());
+  nlohmann::json report = as_json(found, graph);
+  report["notes"] = notes_in(found.chain, graph);
   return {200, report.dump(/*indent=*/-1, ' ', /*ensure_ascii=*/false, nlohmann::json::error_handler_t::replace),
           json_type};
 }

@@ -76,7 +76,7 @@ def test_state_has_only_what_has_changed_since_a_version(world, ns, operator):
         db.release("first")
         world.api.delete(ns, "semaphores", "idle")
         until(lambda state: set(state["removed"]) == {holder["id"], f"semaphore/{ns}/idle"}, second["version"])
-        assert served.request(f"why?id=semaphore%2F{ns}%2Fidle").status == 404
+        assert served.request(f"why?id=semaphore%2F{ns}%2Fidle").status == 410
         db.release("second")
 
 

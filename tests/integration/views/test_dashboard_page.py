@@ -1,4 +1,6 @@
 """The page of `kondctl dashboard` in Chromium, which `packaging/setup --browser` installs."""
+import datetime
+import re
 import signal
 import socket
 import time
@@ -233,6 +235,96 @@ def test_notes_stay_text(scene, page, served):
     assert page.script("return document.documentElement.scrollWidth <= innerWidth")
 
 
+def test_a_note_is_shown_as_it_was_typed(scene, page, served):
+    note = 'می\u200cخواهم "demo" C:\\tmp 👩\u200d💻'
+    scene.primitive("lock", LEASE)
+    scene.kondctl("lease", "acquire", "lock", "--holder", "ann", "--note", f"{note}\u202e")
+    scene.waits(Primitive(scene.world, scene.ns, LEASE, "lock"), "bob")
+    page.click("lease/lock")
+    page.click("holder/bob", "#view")
+    for selector in ("#view .claim-note", "#why .quoted-note"):
+        page.until(selector, lambda found: set(found) == {f"{note}\\u202e"})
+
+
+def test_filter_finds_each_claim_of_a_long_queue(scene, page, served):
+    scene.q.edit(perKey={"permits": 1})
+    for number in range(62):
+        scene.create(job(f"sync-{number:02}", {LABEL: "q"}, {PREFIX + "key": f"tenant-{number:02}"}))
+    page.shows("#tabs", "Waiting 61")
+    page.press("/", "tenant-57")
+    page.shows("tbody tr", "semaphore/q", "job/sync-57 waits at place 57 of 61")
+    page.click("Waiting")
+    page.until("tbody tr", lambda found: len(found) == 1 and "job/sync-57 key tenant-57 semaphore/q 57 of 61" in found[0])
+    page.click("semaphore/q")
+    page.until(QUEUE, lambda found: len(found) == 1 and found[0].startswith("57 job/sync-57"))
+    scene.api.delete(scene.ns, "jobs", "sync-03")
+    page.shows(QUEUE, "56 job/sync-57")
+    page.click("Clear the filter")
+    page.shows("#view", "10 more are not listed")
+    page.press("/", "sync-61")
+    page.until(QUEUE, lambda found: len(found) == 1 and found[0].startswith("60 job/sync-61"))
+    page.go(view="waiting", filter="sync-00")
+    page.shows("tbody tr", "job/sync-01", "held by job/sync-00")
+
+
+def test_filter_finds_each_of_many_holders(scene, page, served):
+    scene.q.edit(permits=110)
+    create_all(scene.world, scene.ns, "permits", [permit(f"c{at}", "q", holder=f"h{at:03}") for at in range(110)])
+    page.click("semaphore/q")
+    page.shows("#view", "Holders 110", "10 more are not listed")
+    listed = page.texts(NAMES)
+    unlisted = next(name for at in range(110) if (name := f"holder/h{at:03}") not in listed)
+    page.go(filter=unlisted)
+    page.shows("tbody tr", "semaphore/q", f"{unlisted} holds")
+
+
+def test_narrow_window_keeps_place_reason_and_whole_names(scene, db, page, served):
+    long, hour = f"{'nightly-export-' * 12}eu-west-7", "2027-01-01T00:00:00Z"
+    scene.waits(db, "long", holder=long)
+    until = datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=2, hours=18, minutes=30)
+    scene.kondctl("window", "create", "nights")
+    scene.kondctl("window", "close", "nights", "--until", until.isoformat(timespec="seconds"))
+    scene.create(job("cleanup", {PREFIX + "window": "nights"}))
+    scene.q.edit(perKey={"permits": 1})
+    scene.holds(scene.q, "eve", key=hour)
+    scene.waits(scene.q, "fay", key=hour)
+    is_cut = "return [...document.querySelectorAll('.name')].some(one => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 1)"
+    for width, place in ((1280, "2 of 3"), (380, "place 2 of 3")):
+        page.resize(width, 800)
+        page.go()
+        page.shows("tbody tr", "window/nights", "closed", "(in 2d18h)")
+        page.go(view="waiting", why=f"job/{scene.ns}/cleanup")
+        page.shows("tbody tr", "holder/dan", place, "its turn has not come")
+        page.shows("tbody tr", "job/cleanup", "(in 2d18h)")
+        page.shows("#why", "(in 2d18h)")
+        page.shows(NAMES, long)
+        assert not page.script(is_cut) and page.script("return document.documentElement.scrollWidth") <= width
+        assert not re.search(r"\dT\d\d:", page.texts("#why .chain")[0])
+    page.go(why=f"holder/{scene.ns}/fay")
+    page.shows("#why .chain", f"key {hour}")
+
+
+def test_long_names_in_a_pipeline_use_the_free_room(scene, page, served):
+    first, second = (f"export-of-the-warehouse-{region}-to-the-archive-bucket" for region in ("europe", "america"))
+    scene.create(plain(first), follower(second, f"job/{first}"))
+    page.click("Pipelines")
+    page.lists(".box strong", f"job/{first}", f"job/{second}")
+
+
+def test_shows_a_pause_and_failing_holders(scene, page, served):
+    scene.q.edit(pauseAfterFailures=1)
+    scene.world.kondctl("semaphore", "run", "q", "-n", scene.ns, "--holder", "ann", "--", "false", check=False)
+    scene.waits(scene.q, "bob")
+    page.shows("tbody tr", "semaphore/q", "paused holders fail")
+    page.click("Waiting")
+    page.shows("tbody tr", "holder/bob", "paused", "ago)")
+    page.click("semaphore/q")
+    page.shows("#view .notice", "kondctl semaphore resume q")
+    page.shows("#view .notice", "the last holder has failed", "ann")
+    scene.kondctl("semaphore", "resume", "q")
+    page.lists("#view > .notice")
+
+
 def test_says_that_the_api_server_is_away_and_recovers(scene, db, page):
     with (proxy_to(scene.api.host.port) as proxy,
           dashboard(scene.world, "-n", scene.ns, env=scene.env, kubeconfig=Kubeconfig(scene.world).to(proxy.url)) as through_proxy):
@@ -259,8 +351,13 @@ def test_says_that_kondctl_is_silent_or_has_ended(scene, page, served):
     served.process.wait(30)
     page.shows("#outage", "kondctl does not answer", "kondctl dashboard")
     page.lists(NAMES, "semaphore/q")
+    page.click("why semaphore/q")
+    page.lists("#why p:is(.note, .notice)", "This page cannot ask kondctl.")
+    page.click("Close")
     with dashboard(scene.world, "-n", scene.ns, "--port", str(served.address.port)):
         page.shows("#outage", "kondctl has ended")
+        page.click("why semaphore/q")
+        page.lists("#why p:is(.note, .notice)", "This page cannot ask kondctl.")
 
 
 def test_a_large_answer_outlasts_a_slow_tunnel_but_not_a_reader_that_has_stopped(scene, page):

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <fmt/format.h>
 #include <string>
 
 namespace konductor::kondctl::test {
@@ -118,6 +119,25 @@ TEST(Feed, has_only_what_has_changed) {
   }
 }
 
+TEST(Feed, has_each_claim_of_long_lists_and_does_not_repeat_those_that_only_move) {
+  GraphWorld world;
+  world.widget("full", 103);
+  for (int i = 0; i < 103; ++i) world.holds(fmt::format("holder-{}", i), "full");
+  json& first = world.waits("waiter-0", "full");
+  for (int i = 1; i < 60; ++i) world.waits(fmt::format("waiter-{}", i), "full");
+  Feed feed("server");
+  const auto claims_since = [&](std::uint64_t version) {
+    const Graph graph = world.graph();
+    feed.update(graph, {world.inventory(), now});
+    const json update = json::parse(feed.changes(version, {graph, fresh, now}));
+    return std::ranges::count_if(update["nodes"], [](const json& node) { return node["role"] == "claim"; });
+  };
+  EXPECT_EQ(claims_since(0), 3 + 10);
+  first["spec"]["widget"] = "other";
+  EXPECT_EQ(claims_since(1), 0);
+  EXPECT_EQ(claims_since(0), 3 + 9);
+}
+
 TEST(Site, answers_only_with_the_secret_and_on_loopback) {
   const Graph graph = shop().graph();
   struct Case {
@@ -126,7 +146,7 @@ TEST(Site, answers_only_with_the_secret_and_on_loopback) {
   };
   for (const auto& [request, status] :
        {Case{{"127.0.0.1:80", "/s3/", ""}, 200}, Case{{"LocalHost", "/s3/state", "since=x"}, 200},
-        Case{{"[::1]:9", "/s3/why", "id=widget%2fteam%2Ffull"}, 200}, Case{{"localhost", "/s3/why", "id=%"}, 404},
+        Case{{"[::1]:9", "/s3/why", "id=widget%2fteam%2Ffull"}, 200}, Case{{"localhost", "/s3/why", "id=%"}, 410},
         Case{{"localhost", "/s4/state", ""}, 404}, Case{{"localhost", "/s3", ""}, 404},
         Case{{"localhost", "//state", ""}, 404}, Case{{"localhost", "/s3/../s3/", ""}, 404},
         Case{{"localhost.example:80", "/s3/", ""}, 403}, Case{{"127.0.0.1:1@example", "/s3/", ""}, 403},

@@ -34,6 +34,7 @@ TEST(Text, shows_what_would_command_a_terminal) {
            Case{"\xe2\x81\xa6\xe2\x81\xa9", "\\u2066\\u2069"},
            Case{"\xe2\x80\x8e\xe2\x80\x8f", "\\u200e\\u200f"},
            Case{"\xe2\x80\xa8\xe2\x80\x8b\xef\xbb\xbf", "\\u2028\\u200b\\ufeff"},
+           Case{"\xe2\x80\x8c\xe2\x80\x8d", "\xe2\x80\x8c\xe2\x80\x8d"},  // the joiners are spelling
            Case{"\xd8\x9c", "\\u061c"},
            Case{"\xe2\x80", "\\xe2\\x80"},           // cut
            Case{"\xc0\xaf", "\\xc0\\xaf"},           // longer than need be
