@@ -218,8 +218,8 @@ void CommandTree::Impl::add_stdio_flags(CLI::App& app, const CommandDeclaration*
   app.add_flag("--stdio", raw_.stdio,
                "For programs: print a JSON line for each event, and release the claim when standard input or the "
                "parent process ends");
-  if (!declares(command, "outcome"))
-    app.add_flag("--outcome", raw_.outcome,
+  if (!declares(command, "reports-outcome"))
+    app.add_flag("--reports-outcome", raw_.outcome,
                  "With --stdio: the parent ends its work with the line succeeded or failed, so that failures count");
   add_host_flag(app, "parent-pid", "PID", "With --stdio: exit with 2 unless this process is the parent of kondctl");
   add_host_flag(app, "signal-parent", "SIGNAL",

@@ -82,7 +82,7 @@ Result<void> take_stdio_flags(const RawCommandLine& raw, HoldingOptions& options
   options.stdio = raw.stdio;
   options.knows_outcome = raw.outcome || (raw.action == core::Action::run && !raw.keep);
   if (!options.stdio) {
-    if (raw.outcome) return std::unexpected(invalid("--outcome needs --stdio"));
+    if (raw.outcome) return std::unexpected(invalid("--reports-outcome needs --stdio"));
     if (!raw.has("parent-pid") && !raw.has("signal-parent")) return {};
     return std::unexpected(invalid("--parent-pid and --signal-parent need --stdio"));
   }

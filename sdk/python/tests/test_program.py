@@ -204,7 +204,7 @@ def test_usage_error_of_a_kondctl_that_is_too_old_names_its_version(play, script
         call()
 
 
-@pytest.mark.parametrize(("version", "flags", "failure"), [("0.7.3", [], "release"), ("0.8.0", ["--outcome"], "failed")])
+@pytest.mark.parametrize(("version", "flags", "failure"), [("0.7.3", [], "release"), ("0.8.0", ["--reports-outcome"], "failed")])
 def test_only_blocks_promise_an_outcome_and_only_to_a_kondctl_that_takes_it(play, tmp_path, version, flags, failure):
     play(f"""while read -r line; do
         echo "$line" >>{tmp_path}/lines; id=${{line#* }}; id=${{id%%,*}}

@@ -96,7 +96,7 @@ class Channel:
 def _request(command: Command, reports_outcome: bool) -> dict[str, object]:
     def words(one: Command) -> list[str]:
         flags = {flag: value for flag, value in one.flags.items() if flag not in _OF_CLUSTER}
-        return one.words({"outcome": reports_outcome or None, **flags})
+        return one.words({"reports-outcome": reports_outcome or None, **flags})
 
     args = [*words(command), *([flag_to_kill_parent()] if command.kills_on_loss else [])]
     return {"args": args, "with": [words(one) for one in command.others], "callers": command.callers, "inside": command.inside}

@@ -26,6 +26,7 @@ class _Holding:
     grants: list[Event]  # one for each part of the command
     frame: FrameType | None  # the block ends in this frame; None: it may end anywhere
     thread: threading.Thread
+    has_warned: threading.Event = dataclasses.field(default_factory=threading.Event)  # it may start many tasks
 
 
 # Changed only by single operations, which are atomic.
@@ -50,9 +51,12 @@ def with_callers(asked: Command) -> Command:
     inherited = [one for one in in_context if not is_inherited(_entered_here, one.thread)]
     if not own and not inherited:
         return asked
-    held = [part for one in (*own.values(), *inherited) for part in one.command.parts]
     may_wait = asked.flags.get("wait") and asked.flags.get("timeout") != NO_WAIT
-    if may_wait and any(_excludes(part, one) for part in held for one in asked.parts):
+    blockers = [
+        one for one in (*own.values(), *inherited) if any(_excludes(held, part) for held in one.command.parts for part in asked.parts)
+    ]
+    if may_wait and blockers and not blockers[0].has_warned.is_set():
+        blockers[0].has_warned.set()
         log.warning(
             "%s: this thread or task waits for a claim while it, or the task that has started it, holds one that "
             "excludes it; claims are not reentrant, so a block inside of that block fails or waits for ever",

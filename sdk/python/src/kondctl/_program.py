@@ -46,7 +46,7 @@ def find_version_problem(program: str) -> str | None:
 
 
 def takes_outcomes(program: str) -> bool:
-    """Whether the program has the flag --outcome and the end `failed`. The first call starts the program."""
+    """Whether the program has the flag --reports-outcome and the end `failed`. The first call starts the program."""
     return not _version_before(_FIRST_WITH_OUTCOMES, program)
 
 

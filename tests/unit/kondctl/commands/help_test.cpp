@@ -127,7 +127,8 @@ void expect_known_to_the_host(core::KindDeclaration kind, const std::vector<core
       if (name == "--with" || name == "--slot" || name == "--dry-run" || name == "--ignore-not-found") continue;
       if (name == "--lifetime" || name == "--stdio" || name == "--parent-pid" || name == "--signal-parent") continue;
       if (name == "--work-created" || name == "--leftover-grace" || name == "--single-child") continue;
-      if (name == "--reader-grace" || name == "--note" || name == "--confirm-grant" || name == "--outcome") continue;
+      if (name == "--reader-grace" || name == "--note" || name == "--confirm-grant" || name == "--reports-outcome")
+        continue;
       EXPECT_TRUE(core::is_host_flag(actions[i], name.substr(2))) << commands[i].name << " " << name;
     }
   }
@@ -145,7 +146,7 @@ TEST(HostFlags, are_all_refused_to_plugins) {
 
 // Plugins from before these flags may have their names.
 TEST(HostFlags, of_later_releases_yield_to_a_plugin) {
-  for (const std::string name : {"stdio", "parent-pid", "signal-parent", "work-created", "note", "outcome"}) {
+  for (const std::string name : {"stdio", "parent-pid", "signal-parent", "work-created", "note", "reports-outcome"}) {
     core::KindDeclaration kind = widget_kind();
     kind.commands = {{core::Action::hold, "hold", "Holds it", {{name, "TEXT", "Its own", "spec.own"}}, {}}};
     const std::vector<std::string> args = {"widget", "hold", "q", "--" + name + "=7"};
