@@ -402,6 +402,7 @@ konductor_library(kondctl
     client/identity.cpp
     client/missing_role.cpp
     client/operator_logs.cpp
+    client/stored_history.cpp
     client/orphan_sweeper.cpp
     client/read_ahead.cpp
     client/read_queue.cpp
@@ -473,6 +474,7 @@ konductor_library(kondctl
     client/missing_role.hpp
     client/plugin_warnings.hpp
     client/operator_logs.hpp
+    client/stored_history.hpp
     client/orphan_sweeper.hpp
     client/read_ahead.hpp
     client/read_queue.hpp

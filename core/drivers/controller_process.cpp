@@ -141,7 +141,7 @@ void ControllerProcess::start_election(const kube::ClusterAccess& access) {
   };
   elector_ = std::make_unique<kube::ElectorDriver>(context_.get_executor(), *election_client_, settings, on_change);
   asio::co_spawn(context_, elector_->run(), [this](const std::exception_ptr& exception) {
-    if (stopping_) return finish();
+    if (stopping_) return kube::run_in_background(executor(), finish());
     // Without the election this process would never lead again. So it ends, and Kubernetes starts it again.
     kube::rethrow_if_failed(exception);
   });
@@ -188,8 +188,8 @@ std::string ControllerProcess::restore_problem() const {
     case kube::Restore::proven: break;
   }
   std::string resume = "restart this process";
-  if (elector_)
-    resume = fmt::format("run `kubectl -n {} annotate leases.coordination.k8s.io {} {}-`", lock_namespace_,
+  if (lock_namespace_)
+    resume = fmt::format("run `kubectl -n {} annotate leases.coordination.k8s.io {} {}-`", *lock_namespace_,
                          settings_.lock, kube::restored_annotation);
   return fmt::format(
       "etcd was restored from a backup: its resourceVersions went back. This process grants and starts nothing, "
@@ -218,7 +218,7 @@ kube::ProbeResponse ControllerProcess::probe_response(std::string_view path) con
   }
   if (path != "/metrics") return {404, "not found: use /healthz, /readyz or /metrics\n"};
   std::string text = metrics();
-  // Manual on konductor_log_dropped_lines_total: `kondctl history` then has a gap. Consider an alert.
+  // Manual on konductor_log_dropped_lines_total: An export of the log then has a gap. Consider an alert.
   append_metric_header(text, "konductor_log_dropped_lines_total", "counter",
                        "Lines of the log that were dropped, because its reader was too slow");
   text += fmt::format("konductor_log_dropped_lines_total {}\n", dropped_log_lines());
@@ -236,11 +236,16 @@ void ControllerProcess::shut_down() {
   if (elector_) {
     elector_->stop();
   } else {
-    finish();
+    kube::run_in_background(executor(), finish());
   }
 }
 
-void ControllerProcess::finish() {
+asio::awaitable<void> ControllerProcess::finish_writes() {
+  co_return;
+}
+
+asio::awaitable<void> ControllerProcess::finish() {
+  co_await finish_writes();
   client_->close();
   election_client_->close();
   context_.stop();

@@ -56,6 +56,8 @@ class ControllerProcess {
   virtual void start() = 0;
   /// Ends everything that start() has started. may_lead() already returns false.
   virtual void stop() = 0;
+  /// Completes the writes that may follow stop(). It runs after the lock was released, so that it delays no takeover.
+  virtual boost::asio::awaitable<void> finish_writes();
   /// Called when the result of may_lead() may have changed.
   virtual void on_leadership_change() = 0;
   /// Returns the body of /readyz if the process is not ready.
@@ -66,7 +68,9 @@ class ControllerProcess {
   [[nodiscard]] boost::asio::any_io_executor executor() { return context_.get_executor(); }
   /// Call this in start() or later.
   [[nodiscard]] kube::KubeClient& client() const { return *client_; }
-  /// Limits the requests of the whole process, except those of the election.
+  /// Returns the namespace of the Lease, or nothing without --leader-elect. Call this in start() or later.
+  [[nodiscard]] const std::optional<std::string>& own_namespace() const { return lock_namespace_; }
+  /// Limits the requests of the whole process, except those of the election and of the history.
   [[nodiscard]] kube::Pacer& pacer() { return pacer_; }
   /// Returns whether this process may write objects now. Without --leader-elect only the shutdown and a possible
   /// restore of etcd forbid that.
@@ -86,7 +90,7 @@ class ControllerProcess {
   [[nodiscard]] std::string restore_problem() const;
   [[nodiscard]] kube::ProbeResponse probe_response(std::string_view path) const;
   void shut_down();
-  void finish();
+  boost::asio::awaitable<void> finish();
 
   const ControllerOptions& options_;
   const Settings settings_;
@@ -96,7 +100,7 @@ class ControllerProcess {
   std::unique_ptr<kube::KubeClient> election_client_;  // also for detect_restore()
   std::unique_ptr<kube::ElectorDriver> elector_;       // null: this process leads without an election
   std::unique_ptr<kube::ProbeServer> probes_;
-  std::string lock_namespace_;  // empty without an election
+  std::optional<std::string> lock_namespace_;
   kube::Restore restore_ = kube::Restore::none;
   Result<void> outcome_;
   bool stopping_ = false;

@@ -7,6 +7,7 @@ konductor_library(core_manifests
     deletion_hints.cpp
     guards.cpp
     failure_fields.cpp
+    history_crd.cpp
     host_fields.cpp
     ledger_schema.cpp
     namespace_fields.cpp
@@ -25,6 +26,7 @@ konductor_library(core_manifests
     deletion_hints.hpp
     guards.hpp
     failure_fields.hpp
+    history_crd.hpp
     host_fields.hpp
     ledger_schema.hpp
     namespace_fields.hpp
@@ -34,5 +36,5 @@ konductor_library(core_manifests
     role_rules.hpp
     schema_parts.hpp
     yaml_printer.hpp
-  LINK konductor::core_model
+  LINK konductor::core_history
   LINK_PRIVATE nlohmann_json::nlohmann_json)

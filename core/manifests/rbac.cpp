@@ -1,5 +1,6 @@
 #include "core/manifests/rbac.hpp"
 
+#include "core/history/chunk.hpp"
 #include "core/manifests/guards.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/role_rules.hpp"
@@ -99,6 +100,7 @@ json operator_base_role() {
   // administrator chooses.
   allow(rules, "coordination.k8s.io", {"leases"}, json::array({"create"}));
   allow_named(rules, "coordination.k8s.io", "leases", json::array({lock_name}), {"get", "patch"});
+  allow(rules, api_group, json::array({chunk_resource().plural}), {"get", "list", "create", "patch", "delete"});
   // The operator finds the kinds of other API groups whose plugins were removed, and notices new schemas.
   allow(rules, "apiextensions.k8s.io", json::array({"customresourcedefinitions"}), json::array({"list", "watch"}));
   // The operator warns about plugins whose roles or guards are not installed.

@@ -1,3 +1,4 @@
+#include "core/history/chunk.hpp"
 #include "core/manifests/crd.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/model/apply_manifests.hpp"
@@ -108,6 +109,13 @@ CheckLine check_crds(const Evidence& evidence) {
     if (kind.mode != core::Mode::observed) missing.insert(core::crd_name(kind.claim, kind.group));
   }
   std::erase_if(missing, [&types](const std::string& name) { return types.contains(name); });
+  // An operator of another version may store no history.
+  const std::string chunks = to_string(core::chunk_resource());
+  const bool stores_history = kube::leader_version(lease_of_leader(evidence, core::lock_name)) == evidence.own_version;
+  if (missing.empty() && stores_history && !types.contains(chunks))
+    return {"crds", CheckStatus::warning,
+            fmt::format("the cluster does not serve {}, so the history is lost with the operator's Pods", chunks),
+            apply_again()};
   if (missing.empty()) return {"crds", CheckStatus::ok, fmt::format("the cluster serves {}", fmt::join(names, ", "))};
   return {"crds", CheckStatus::failed, fmt::format("the cluster does not serve {}", fmt::join(missing, ", ")),
           apply_again()};

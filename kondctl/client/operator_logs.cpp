@@ -79,12 +79,14 @@ Result<std::vector<OperatorLog>> find_operator_logs(Session& session) {
   std::vector<OperatorLog> logs;
   if (const nlohmann::json* items = kube::find_field(*pods, "items"); items != nullptr && items->is_array())
     for (const nlohmann::json& pod : *items) add_logs_of(pod, ns, logs);
-  if (!logs.empty()) return logs;
-  return std::unexpected(
-      Error{Errc::unavailable,
-            fmt::format("no Pod with the label {} has run in namespace {}, so there is no log to read. If the operator "
-                        "is in another namespace, set {}. Otherwise give its log with --from FILE",
-                        operator_label, ns, operator_ns_variable)});
+  return logs;
+}
+
+Error no_operator_log() {
+  return {Errc::unavailable,
+          fmt::format("no Pod with the label {} has run in namespace {}, so there is no log to read. If the operator "
+                      "is in another namespace, set {}. Otherwise give its log with --from FILE",
+                      operator_label, operator_namespace(), operator_ns_variable)};
 }
 
 Result<void> read_operator_log(Session& session, const OperatorLog& log,

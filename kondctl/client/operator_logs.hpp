@@ -18,8 +18,10 @@ struct OperatorLog {
   bool may_be_gone = false;  // the Pod has ended or is being deleted, or the kubelet has lost the container
 };
 
-/// Lists the logs of each operator Pod's current and previous container. Fails if there is none.
+/// Lists the logs of each operator Pod's current and previous container.
 [[nodiscard]] Result<std::vector<OperatorLog>> find_operator_logs(Session& session);
+/// Returns the error for an empty result of find_operator_logs().
+[[nodiscard]] Error no_operator_log();
 
 /// Streams the log to `consume` in chunks, until the log ends or `consume` returns false.
 [[nodiscard]] Result<void> read_operator_log(Session& session, const OperatorLog& log,

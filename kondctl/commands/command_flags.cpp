@@ -189,7 +189,7 @@ void CommandTree::Impl::add_history_flags(CLI::App& app) {
       ->required()
       ->type_name("");
   app.add_option("NAME", raw_.name, "The name, if OBJECT is only a kind")->type_name("");
-  add_host_flag(app, "since", "TIME", "Start at this time, in a format of --at (default: the whole log)");
+  add_host_flag(app, "since", "TIME", "Start at this time, in a format of --at (default: the whole history)");
   add_host_flag(app, "at", "TIME",
                 "Show the holders at 2024-01-15T03:10:00Z, or at 03:10, or 24h ago. A time without a zone is UTC");
   add_host_flag(app, "holder", "NAME", "Show only this holder or Pod; `report` also finds report-x7k2p");

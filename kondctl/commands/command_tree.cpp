@@ -152,7 +152,7 @@ void CommandTree::Impl::add_host_commands(std::span<const KindDeclaration> kinds
   leaves_.push_back({status, Purpose::overview});
   add_view_commands(kinds);
   if (is_host_command("history", kinds)) {
-    CLI::App* history = add_command(app_, "history", "Show who held a primitive when, from the operator's log");
+    CLI::App* history = add_command(app_, "history", "Show who held a primitive, and when");
     add_history_flags(*history);
     leaves_.push_back({history, Purpose::history});
   }

@@ -186,6 +186,10 @@ void HistoryCollector::add_claim(HistoryLine&& line, bool may_repeat) {
   Collected& collected = known == claims_.end() ? claims_[line.uid] : known->second;
   collected.seen = seen;
   if (!is_end) collected.grant_logged_at = std::min(*line.at, collected.grant_logged_at.value_or(*line.at));
+  // Only the leader reads the result of a Pod, so the better of two lines may lack the outcome.
+  std::string& known_outcome = collected.row.line.outcome;
+  if (line.outcome.empty()) line.outcome = known_outcome;
+  if (known_outcome.empty()) known_outcome = line.outcome;
   // A row without `at` has just been created.
   if (!collected.row.line.at || improves(line, collected.row)) collected.row = row_of(std::move(line));
 }

@@ -1,7 +1,10 @@
 #include "kondctl/history/coverage.hpp"
 
+#include "core/history/chunk.hpp"
+
 #include <algorithm>
 #include <iterator>
+#include <string_view>
 
 namespace konductor::kondctl {
 namespace {
@@ -14,6 +17,13 @@ LogGap::Cause cause_after(const core::HistoryLine& line) {
   if (line.event != core::HistoryEvent::stopped) return LogGap::Cause::log_ends;
   if (line.reason == core::stop_not_leading) return LogGap::Cause::no_leader;
   return line.reason == core::stop_not_watching ? LogGap::Cause::not_watching : LogGap::Cause::shutdown;
+}
+
+/// Returns whether one recording is from the log, and the other one has the same events from the stored history.
+bool are_twins(std::string_view first, std::string_view second) {
+  if (first.size() > second.size()) std::swap(first, second);
+  return second.starts_with(core::stored_recording_prefix) &&
+         second.substr(core::stored_recording_prefix.size()) == first;
 }
 
 }  // namespace
@@ -58,6 +68,7 @@ void Coverage::extend(const std::string& recording, kube::WallTime active, kube:
 
 std::optional<CoveredTime> Coverage::covered() const {
   struct Span {
+    std::string_view recording;
     kube::WallTime from;
     bool is_first;  // the span begins with line 1 of its recording
     LogGap after;   // the gap after the span, if no other span covers it; `after.from` ends the span
@@ -73,7 +84,7 @@ std::optional<CoveredTime> Coverage::covered() const {
       LogGap after{reached, reached, run.end};
       if (const auto next = std::next(at); next != runs.end())
         after = {reached, reached, LogGap::Cause::lines_missing, next->first - run.last - 1};
-      spans.push_back({from, /*is_first=*/first == 1, after});
+      spans.push_back({name, from, /*is_first=*/first == 1, after});
     }
   }
   if (spans.empty()) return std::nullopt;
@@ -81,9 +92,15 @@ std::optional<CoveredTime> Coverage::covered() const {
   std::ranges::stable_sort(spans, {}, &Span::from);
   CoveredTime covered{spans.front().from, {}, spans.front().is_first, {}};
   LogGap open = spans.front().after;
+  std::string_view open_recording = spans.front().recording;
   for (auto span = std::next(spans.begin()); span != spans.end(); ++span) {
-    if (span->from >= open.from) covered.gaps.push_back({open.from, span->from, open.cause, open.lines});
-    if (span->after.from >= open.from) open = span->after;
+    // Spans must overlap, except that the log may begin with the very line with which the stored history ends.
+    const bool continues =
+        span->from < open.from || (span->from == open.from && are_twins(span->recording, open_recording));
+    if (!continues) covered.gaps.push_back({open.from, span->from, open.cause, open.lines});
+    if (span->after.from < open.from) continue;
+    open = span->after;
+    open_recording = span->recording;
   }
   covered.to = open.from;
   return covered;

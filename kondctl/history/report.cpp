@@ -89,7 +89,9 @@ std::string describe_end(const HistoryRow& row) {
                          kube::to_rfc3339(*row.ended_before));
     case RowState::ended: break;
   }
-  return row.line.reason.empty() ? row.line.end : fmt::format("{} ({})", row.line.end, row.line.reason);
+  const std::string& end = row.line.outcome.empty() ? row.line.end : row.line.outcome;
+  if (row.line.reason.empty() || row.line.reason == end) return end;
+  return fmt::format("{} ({})", end, row.line.reason);
 }
 
 /// Removes the columns that are empty in all rows below the titles, and puts "-" into the other empty cells.
@@ -152,12 +154,12 @@ std::string nothing_found(const HistoryReport& report) {
   std::string when;
   if (query.has_start()) when = fmt::format(" {} {}", query.is_moment() ? "at" : "since", kube::to_rfc3339(query.from));
   if (!report.is_mentioned && !report.namesakes.empty())
-    return fmt::format("The log does not mention {}, but {}: select it with -n.", object,
+    return fmt::format("The history does not mention {}, but {}: select it with -n.", object,
                        fmt::join(report.namesakes, ", "));
   if (query.kind->mode != core::Mode::granted)
-    return fmt::format("The log shows no opening or failure of {}{}.", object, when);
+    return fmt::format("The history shows no opening or failure of {}{}.", object, when);
   if (report.is_complete() && query.has_start()) return fmt::format("No holder{} had {}{}.", who, object, when);
-  return fmt::format("The log shows no holder{} of {}{}, but it does not cover all time.", who, object, when);
+  return fmt::format("The history shows no holder{} of {}{}, but it does not cover all time.", who, object, when);
 }
 
 /// Rounds down, so that a level never seems to cover more time than it does.
@@ -252,7 +254,7 @@ void add_covered(std::vector<std::string>& lines, const HistoryReport& report, c
   } else if (report.query.from > covered.from) {
     gaps = "without a gap since the asked time.";
   }
-  lines.push_back(fmt::format("The log covers {} to {}{}, {}", kube::to_rfc3339(covered.from),
+  lines.push_back(fmt::format("The history covers {} to {}{}, {}", kube::to_rfc3339(covered.from),
                               kube::to_rfc3339(covered.to), reaches_now ? " (now)" : "", gaps));
   const std::size_t shown = std::min(covered.gaps.size(), max_shown_gaps);
   for (const LogGap& gap : std::span(covered.gaps).first(shown))
@@ -262,7 +264,9 @@ void add_covered(std::vector<std::string>& lines, const HistoryReport& report, c
     lines.push_back(fmt::format("  and {} more: see -o json", covered.gaps.size() - shown));
   const bool misses_start = report.query.from < covered.from;
   // If the data begins with the very first line of a leader, only the logs of earlier leaders can be missing.
-  if (misses_start && covered.has_first_line) {
+  if (misses_start && report.has_stored_history) {
+    lines.emplace_back("Earlier holders may be missing: the cluster keeps no older history.");
+  } else if (misses_start && covered.has_first_line) {
     lines.emplace_back("Earlier holders may be missing: the logs of earlier operator Pods are not in this data.");
   } else if (misses_start) {
     lines.emplace_back("Earlier holders may be missing: older lines were rotated away, or are not in the export.");
@@ -352,11 +356,9 @@ json json_of_use(const UseSummary& use) {
 }
 
 json json_of_coverage(const HistoryReport& report) {
-  json coverage = {{"complete", report.is_complete()},
-                   {"presentHolders", !report.why_present_unknown},
-                   {"droppedLines", report.dropped},
-                   {"unread", report.unread},
-                   {"gaps", json::array()}};
+  json coverage = {{"complete", report.is_complete()}, {"presentHolders", !report.why_present_unknown},
+                   {"droppedLines", report.dropped},   {"storedHistory", report.has_stored_history},
+                   {"unread", report.unread},          {"gaps", json::array()}};
   if (!report.covered) return coverage;
   put_time(coverage, "from", report.covered->from);
   put_time(coverage, "to", report.covered->to);
@@ -402,11 +404,15 @@ std::string as_text(const HistoryReport& report, bool is_wide) {
   if (report.covered) {
     add_covered(lines, report, *report.covered);
   } else {
-    lines.emplace_back("The log covers no time: it has no numbered line of this kind.");
+    lines.emplace_back("The history covers no time: it has no numbered line of this kind.");
   }
   if (report.dropped > 0)
     lines.push_back(fmt::format("The operator dropped {} of its log, because the reader of the log was too slow.",
                                 count_of(static_cast<std::size_t>(report.dropped), "line")));
+  if (report.why_stored_unread)
+    lines.push_back(fmt::format(
+        "The history that is stored in the cluster was not read, so this shows only what the operator's log has: {}.",
+        *report.why_stored_unread));
   for (const std::string& unread : report.unread) lines.push_back(fmt::format("Not read: {}.", unread));
   if (report.why_present_unknown && report.query.kind->mode == core::Mode::granted)
     lines.push_back(fmt::format("Present holders are unknown, so one that is older than the log may be missing: {}.",

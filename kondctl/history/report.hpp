@@ -35,6 +35,8 @@ struct HistoryReport {
   std::optional<kube::WallTime> created;           // of the object that has this name now, if known
   std::optional<std::string> why_present_unknown;  // why `rows` may lack present holders
   std::vector<std::string> unread;                 // a sentence for each log that could not be read
+  bool has_stored_history = false;                 // the HistoryChunks were listed
+  std::optional<std::string> why_stored_unread;    // absent with --from, which reads no chunks
   std::int64_t dropped = 0;                        // lines of any kind that the operators have reported as dropped
   bool is_mentioned = false;                       // some line names the object, even outside the time range
   std::vector<std::string> namesakes;              // some objects of this kind and name in other namespaces

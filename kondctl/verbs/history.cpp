@@ -1,8 +1,10 @@
-// `kondctl history`: reads the primitive's current claims, then the operator's log from its Pods or from the files of
-// --from, and prints who held the primitive when. An "export" is a file of --from.
+// `kondctl history`: reads the primitive's current claims, then the stored history and the logs of the operator's Pods,
+// or else the files of --from, and prints who held the primitive when. An "export" is a file of --from.
+#include "core/history/chunk.hpp"
 #include "core/model/primitive.hpp"
 #include "kondctl/client/elections.hpp"
 #include "kondctl/client/operator_logs.hpp"
+#include "kondctl/client/stored_history.hpp"
 #include "kondctl/history/collector.hpp"
 #include "kondctl/history/log_reader.hpp"
 #include "kondctl/os/input_file.hpp"
@@ -112,9 +114,33 @@ Result<std::vector<std::string>> collect_files(HistoryCollector& collector, cons
                         core::history_marker, causes_of_empty_log)});
 }
 
-/// Returns a message for each log that could not be read, or an error if none could.
+Result<void> collect_chunks(HistoryCollector& collector, Session& session, const core::KindDeclaration& kind) {
+  for (const auto series : {core::HistorySeries::main, core::HistorySeries::ungranted}) {
+    LogReader reader([&](core::HistoryLine&& line) {
+      if (series == core::HistorySeries::ungranted) line.recording.clear();
+      collector.add(std::move(line));
+    });
+    const auto read = read_history_chunks(session, core::series_name(kind, series), [&](const nlohmann::json& chunk) {
+      const auto fed =
+          core::lines_of_chunk(chunk).and_then([&](const std::string& lines) { return reader.feed(lines); });
+      if (!fed) session.console.note(fed.error().detail);
+    });
+    reader.finish();
+    collector.end_log(/*is_live=*/false);
+    if (!read) return read;
+  }
+  return {};
+}
+
+/// Returns a message for each log that could not be read. Returns an error if none could, and the collector is empty.
 Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Session& session,
-                                              const std::vector<OperatorLog>& logs) {
+                                              const Result<std::vector<OperatorLog>>& found) {
+  if (!found || found->empty()) {
+    const Error error = found ? no_operator_log() : found.error();
+    if (!collector.has_lines()) return std::unexpected(error);
+    return std::vector{error.detail};
+  }
+  const std::vector<OperatorLog>& logs = *found;
   std::vector<std::string> problems;
   std::size_t failures = 0;
   for (const OperatorLog& log : logs) {
@@ -130,7 +156,7 @@ Result<std::vector<std::string>> collect_pods(HistoryCollector& collector, Sessi
     // was the leader, the other logs show a gap.
     if (log.may_be_gone) {
       session.console.detail(read.error().detail);
-    } else {
+    } else if (!std::ranges::contains(problems, read.error().detail)) {
       problems.push_back(read.error().detail);
     }
   }
@@ -162,7 +188,7 @@ ExitCode print_history_report(Console& console, Format format, const HistoryQuer
     return report(console, summary_refusal(*query.kind));
   console.print(is_structured(format) ? to_text(as_json(result), format) : as_text(result, format == Format::wide));
   if (!current.is_absent || result.is_mentioned || !result.rows.empty()) return ExitCode::done;
-  return report(console, {Errc::not_found, fmt::format("{} {} does not exist, and the log does not mention it",
+  return report(console, {Errc::not_found, fmt::format("{} {} does not exist, and the history does not mention it",
                                                        query.kind->display_name(), kube::to_string(query.object))});
 }
 
@@ -184,7 +210,8 @@ ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
     (*session)->log_in();
     logs = find_operator_logs(**session);
   }
-  if (!logs) return report(console, logs.error());
+  // The stored history can make up for a missing permission, but not for an API server that does not respond.
+  if (!logs && logs.error().code != Errc::forbidden) return report(console, logs.error());
   CurrentState current;
   if (session) {
     current = read_current_state(**session, *query, has_files);
@@ -192,14 +219,21 @@ ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
     current.claims = {kube::wall_now(), /*claims=*/{}, /*why_unknown=*/session.error().detail};
   }
   HistoryCollector collector(*query);
-  auto problems = has_files ? collect_files(collector, options, console) : collect_pods(collector, **session, *logs);
+  // The chunks come first, so that the logs have each line that was not stored yet.
+  const Result<void> stored = has_files ? Result<void>() : collect_chunks(collector, **session, *query->kind);
+  auto problems = has_files ? collect_files(collector, options, console) : collect_pods(collector, **session, logs);
+  if (!problems && !stored)
+    console.note("the history that is stored in the cluster was not read: " + stored.error().detail);
   // `problems` is an error if no log was usable. That error is printed now, so that it comes before the commands.
   const ExitCode code = problems ? ExitCode::done : report(console, problems.error());
   const bool has_unreadable_export = has_files && problems && !problems->empty();
-  if (!collector.has_lines() || has_unreadable_export) print_export_commands(console);
+  const bool has_logs = has_files || (logs && !logs->empty());
+  if ((has_logs && !collector.has_lines()) || has_unreadable_export) print_export_commands(console);
   if (!problems) return code;
   if (collector.is_too_large()) return report(console, too_many_rows(*query));
-  const HistoryReport result = std::move(collector).report(current.claims, std::move(*problems));
+  HistoryReport result = std::move(collector).report(current.claims, std::move(*problems));
+  result.has_stored_history = !has_files && stored;
+  if (!stored) result.why_stored_unread = stored.error().detail;
   return print_history_report(console, global.output, *query, result, current);
 }
 

@@ -9,7 +9,8 @@
 namespace konductor::engine {
 namespace {
 
-constexpr auto buffer_time = std::chrono::minutes{1};  // a takeover needs 9 s with the default flags
+// A killed leader has not stored its last minute, and a takeover needs 9 s with the default flags.
+constexpr auto buffer_time = std::chrono::seconds{90};
 constexpr std::size_t max_buffered = 4096;
 constexpr auto recording_overlap = std::chrono::microseconds{1};  // a reader joins two recordings only if they overlap
 constexpr auto heartbeat_after_drop = std::chrono::seconds{1};
@@ -72,7 +73,7 @@ void HistoryLog::on_dropped(kube::MonoTime now) {
   if (recording_) heartbeat_ = now + heartbeat_after_drop;
 }
 
-/// Keeps the minute before the newest entry, however old that entry is. So even after hours without a change, a new
+/// Keeps `buffer_time` before the newest entry, however old that entry is. So even after hours without a change, a new
 /// recording overlaps the last line of the previous leader.
 void HistoryLog::buffer(HistoryEntry entry) {
   buffer_.push_back(std::move(entry));

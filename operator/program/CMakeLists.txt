@@ -2,6 +2,7 @@ konductor_library(operator_program
   SOURCES
     app.cpp
     crd_check.cpp
+    history_runner.cpp
     installation_check.cpp
     kind_runner.cpp
     manifests.cpp
@@ -14,6 +15,7 @@ konductor_library(operator_program
   HEADERS
     app.hpp
     crd_check.hpp
+    history_runner.hpp
     installation_check.hpp
     kind_runner.hpp
     manifests.hpp

@@ -31,6 +31,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <fmt/format.h>
@@ -48,6 +49,7 @@ namespace konductor::engine {
 namespace {
 
 constexpr int startup_failure = 2;
+constexpr auto final_write_timeout = std::chrono::seconds{5};
 
 int fail_startup(const Error& error) {
   std::fprintf(stderr, "konductor: %s\n", error.detail.c_str());
@@ -145,6 +147,7 @@ class App final : public core::ControllerProcess {
 
  private:
   void start() override {
+    history_ = std::make_unique<HistoryRunner>(executor(), client());
     start_kinds();
     start_pods();
     // Without these two watches the operator still serves all claims of a primitive's own namespace.
@@ -161,6 +164,7 @@ class App final : public core::ControllerProcess {
   }
 
   void stop() override {
+    stopped_at_ = kube::mono_now();
     for (auto& runner : runners_) runner->stop();
     pods_->stop();
     namespaces_->stop();
@@ -168,6 +172,8 @@ class App final : public core::ControllerProcess {
     missing_plugins_->stop();
     installation_->stop();
   }
+
+  boost::asio::awaitable<void> finish_writes() override { return history_->finish(stopped_at_ + final_write_timeout); }
 
   void on_leadership_change() override {
     for (auto& runner : runners_) runner->on_leadership_change();
@@ -177,7 +183,7 @@ class App final : public core::ControllerProcess {
     KindSettings settings;
     settings.withhold_grants = options_.withhold_grants;
     settings.metrics_objects = options_.metrics_objects;
-    settings.keeps_history = spdlog::should_log(spdlog::level::info);  // the history is part of the log
+    settings.keeps_history = own_namespace() || spdlog::should_log(spdlog::level::info);
     settings.cluster_types = options_.cluster_types;
     settings.rbac_hint =
         fmt::format("; an administrator adds it in a ClusterRole with the label {}=true", core::observer_label);
@@ -198,8 +204,9 @@ class App final : public core::ControllerProcess {
       if (kind.can_be_shared()) settings.shared_types.push_back(kind.primitive_resource());
     settings.kinds = core::awaitable_kinds(kinds);
     for (auto& kind : kinds) {
-      runners_.push_back(std::make_unique<KindRunner>(executor(), client(), pacer(), std::move(kind), settings,
-                                                      [this] { return may_lead(); }));
+      runners_.push_back(std::make_unique<KindRunner>(
+          executor(), client(), pacer(), std::move(kind), settings, [this] { return may_lead(); }, *history_,
+          own_namespace()));
       kube::run_in_background(executor(), runners_.back()->run());
     }
   }
@@ -256,6 +263,7 @@ class App final : public core::ControllerProcess {
     result.leading = may_lead();
     result.synced = !find_readiness_problem();
     result.throttled = throttled();
+    result.failed_history_writes = history_->failures();
     for (const auto& runner : runners_) {
       const auto& machine = runner->machine();
       const auto& kind = machine.kind();
@@ -273,6 +281,8 @@ class App final : public core::ControllerProcess {
 
   const Options& options_;
   const core::PluginRegistry& registry_;
+  std::unique_ptr<HistoryRunner> history_;
+  kube::MonoTime stopped_at_{};
   std::vector<std::unique_ptr<KindRunner>> runners_;
   mutable std::map<std::string, std::uint64_t> scraped_;  // by kind: Statistics::serial() at the last scrape
   std::unique_ptr<kube::WatchDriver> pods_;

@@ -32,10 +32,9 @@ kube::WatchSettings watch_of(const kube::Resource& resource) {
   return settings;
 }
 
-std::optional<HistoryLog> history_log_of(const core::KindDeclaration& kind, const KindSettings& settings) {
-  if (!settings.keeps_history) return std::nullopt;
+std::string random_process_name() {
   std::random_device random;
-  return HistoryLog(core::history_name(kind), fmt::format("{:08x}{:04x}", random(), random() & 0xffffU));
+  return fmt::format("{:08x}{:04x}", random(), random() & 0xffffU);
 }
 
 void write_log(const KindMachine::LogLine& line) {
@@ -51,12 +50,14 @@ void write_log(const KindMachine::LogLine& line) {
 }  // namespace
 
 KindRunner::KindRunner(asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
-                       core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead)
+                       core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead,
+                       HistoryRunner& history_runner, const std::optional<std::string>& history_ns)
     : executor_(std::move(executor)),
       client_(client),
       pacer_(pacer),
       machine_(std::move(kind), settings),
-      history_(history_log_of(machine_.kind(), settings)),
+      history_(machine_.kind(), random_process_name(), history_ns),
+      history_runner_(history_runner),
       may_lead_(std::move(may_lead)),
       crds_(client_, machine_.kind()),
       primitives_{{},
@@ -76,7 +77,7 @@ kube::WatchDriver::Consumer KindRunner::feed(Sink sink, Watched& watched) {
     if (event.kind == Kind::begin) watched.is_listing = true;
     if (event.kind == Kind::synced) watched.is_listing = false;
     const bool after_gap = event.kind == Kind::begin || event.kind == Kind::failed;  // changes may have been missed
-    if (history_) history_->on_watch_event(after_gap, now.server);
+    history_.on_watch_event(after_gap, now.server);
     (machine_.*sink)(event, now);
     schedule();
   };
@@ -131,8 +132,8 @@ void KindRunner::on_crd(const kube::ViewEvent& event) {
 }
 
 void KindRunner::stop() {
-  log_history();
-  if (history_) core::log_verbatim(history_->stop(client_.now().server));
+  advance_history();
+  publish_history(history_.stop(client_.now()));
   stopped_ = true;
   primitives_.watch.stop();
   claims_.watch.stop();
@@ -160,18 +161,21 @@ void KindRunner::run_round() {
   if (machine_.begin_schema_read(client_.now().mono)) kube::run_in_background(executor_, read_crds());
   watch_dependencies();
   for (const auto& line : machine_.take_log()) write_log(line);
-  log_history();
+  advance_history();
   set_timer();
 }
 
-void KindRunner::log_history() {
-  if (!history_) return;
+void KindRunner::advance_history() {
   const HistoryLog::State state{.leads = leading_,
                                 .watches = machine_.synced() && primitives_.is_current() && claims_.is_current(),
                                 .has_objects = machine_.has_objects()};
-  const kube::Now now = client_.now();
-  const std::string lines = history_->advance(machine_.take_history(), state, now);
-  if (!lines.empty() && !core::log_verbatim(lines)) history_->on_dropped(now.mono);
+  publish_history(history_.advance(machine_.take_history(), state, client_.now()));
+}
+
+void KindRunner::publish_history(const std::string& lines) {
+  history_runner_.serve(history_.writers());
+  if (lines.empty() || !spdlog::should_log(spdlog::level::info)) return;
+  if (!core::log_verbatim(lines)) history_.on_dropped(client_.now().mono);
 }
 
 core::ObservedWatches::Consumer KindRunner::observe() {
@@ -199,7 +203,7 @@ void KindRunner::watch_dependencies() {
 
 void KindRunner::set_timer() {
   auto at = machine_.wake_at();
-  const auto next_heartbeat = history_ ? history_->wake_at() : std::nullopt;
+  const auto next_heartbeat = history_.wake_at();
   if (next_heartbeat && (!at || *next_heartbeat < *at)) at = next_heartbeat;
   if (!at) return;
   if (crds_.problem()) return;  // run() still uses the timer to poll the CRDs

@@ -7,8 +7,9 @@
 #include "kube/http/watch_driver.hpp"
 #include "kube/os/clock.hpp"
 #include "operator/engine/kind_machine.hpp"
-#include "operator/history/history_log.hpp"
+#include "operator/history/kind_history.hpp"
 #include "operator/program/crd_check.hpp"
+#include "operator/program/history_runner.hpp"
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
@@ -25,9 +26,11 @@ namespace konductor::engine {
 class KindRunner {
  public:
   /// Calls `may_lead` before each round. While that returns false, the machine sends no requests. All runners share the
-  /// pacer (rate limiter), which must outlive them.
+  /// pacer (rate limiter) and the HistoryRunner, which must outlive them. Without `history_ns`, the history is only
+  /// logged.
   KindRunner(boost::asio::any_io_executor executor, kube::KubeClient& client, kube::Pacer& pacer,
-             core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead);
+             core::KindDeclaration kind, const KindSettings& settings, std::function<bool()> may_lead,
+             HistoryRunner& history_runner, const std::optional<std::string>& history_ns);
 
   /// Waits until the API server serves the kind's CRDs with all required fields. Then runs the watches until stop().
   boost::asio::awaitable<void> run();
@@ -57,7 +60,8 @@ class KindRunner {
   boost::asio::awaitable<void> read_crds();
   void schedule();
   void run_round();
-  void log_history();
+  void advance_history();
+  void publish_history(const std::string& lines);
   void set_timer();
   core::ObservedWatches::Consumer observe();
   void watch_dependencies();
@@ -66,7 +70,8 @@ class KindRunner {
   kube::KubeClient& client_;
   kube::Pacer& pacer_;
   KindMachine machine_;
-  std::optional<HistoryLog> history_;  // absent if the log's level hides it
+  KindHistory history_;
+  HistoryRunner& history_runner_;
   std::function<bool()> may_lead_;
   CrdCheck crds_;
   Watched primitives_;

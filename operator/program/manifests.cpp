@@ -2,6 +2,7 @@
 
 #include "core/manifests/crd.hpp"
 #include "core/manifests/deletion_hints.hpp"
+#include "core/manifests/history_crd.hpp"
 #include "core/manifests/plugin_objects.hpp"
 #include "core/manifests/portable_enums.hpp"
 #include "core/manifests/rbac.hpp"
@@ -46,7 +47,9 @@ std::vector<nlohmann::json> objects_of_kinds(std::span<const core::KindDeclarati
 
 std::string manifests(std::span<const core::KindDeclaration> kinds) {
   if (kinds.empty()) return {};
-  auto objects = objects_of_kinds(kinds);
+  std::vector<nlohmann::json> objects;
+  objects.push_back(core::history_crd());
+  core::append_objects(objects, objects_of_kinds(kinds));
   core::append_objects(objects, core::shared_roles());
   objects.push_back(jobs::jobs_installed_role());
   core::append_objects(objects, core::mandatory_guards());

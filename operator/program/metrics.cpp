@@ -111,6 +111,12 @@ std::string render(const Metrics& metrics) {
                              "Plugin files that were refused; the log says why");
   for (const auto& file : metrics.refused_plugins)
     out.append("konductor_plugin_refused{file=\"").append(core::escaped(file)).append("\"} 1\n");
+  // Manual on konductor_failed_history_writes_total: The log says why. Consider an alert.
+  core::append_metric_header(out, "konductor_failed_history_writes_total", "counter",
+                             "Failed attempts to store the history in the cluster");
+  out.append("konductor_failed_history_writes_total ")
+      .append(std::to_string(metrics.failed_history_writes))
+      .append("\n");
   core::append_metric_header(out, "konductor_leading", "gauge", "1 if this replica is the leader");
   out.append("konductor_leading ").append(metrics.leading ? "1" : "0").append("\n");
   core::append_metric_header(out, "konductor_synced", "gauge", "1 if /readyz returns ok");

@@ -31,6 +31,7 @@ struct Metrics {
   std::uint64_t throttled = 0;  // all 429s of the process, including those of `kinds`
   std::vector<KindMetrics> kinds;
   std::vector<std::string> refused_plugins;  // paths of their files
+  std::uint64_t failed_history_writes = 0;
 };
 
 /// Writes all metrics in Prometheus' text exposition format 0.0.4.

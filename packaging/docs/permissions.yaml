@@ -38,6 +38,7 @@ subjects:
       - It reads Jobs to count the participants of a Barrier, and for Gates that wait for a Job.
       - It reads namespaces to check which namespaces may use a shared limit, and whether a namespace is being deleted.
       - It reads CRDs, three roles and the admission policies to warn you if a part of the installation is missing or too old.
+      - It stores the [history](../inspect.md#history) in HistoryChunk objects in its own namespace.
       - It lists all types of Konductor's API group and patches their status, so that it can mark the objects whose plugin has been removed.
   konductor-jobs:
     title: konductor jobs

@@ -24,7 +24,7 @@ USES = {
     "core/history": ["core/model"],
     "core/observe": ["core/model"],
     "core/decision": ["core/model"],
-    "core/manifests": ["core/model"],
+    "core/manifests": ["core/history"],
     "core/crash": [],
     "core/loader": ["core/manifests", "core/crash"],
     "core/drivers": ["core/crash", "core/observe", "core/manifests", "core/history", "kube/http"],
@@ -75,7 +75,7 @@ IO = ("kube/os/", "kube/http/", "kondctl/os/")
 IMPURE = ("kube/os", "kube/http", "core/crash", "core/loader", "core/drivers", "jobs/program", "operator/program",
           "kondctl", "kondctl/os", "kondctl/client", "kondctl/why", "kondctl/holding", "kondctl/verbs", "kondctl/serve")
 PURE = tuple(f"{folder}/" for folder in MAY_INCLUDE if folder not in IMPURE)
-IMPURE_HEADERS = re.compile(r"<(boost/asio|boost/beast|boost/dll|openssl/|spdlog/|fstream|thread|mutex|filesystem|unistd\.h|sys/)")
+IMPURE_HEADERS = re.compile(r"<(boost/asio|boost/beast(?!/zlib/)|boost/dll|openssl/|spdlog/|fstream|thread|mutex|filesystem|unistd\.h|sys/)")
 CLOCK = re.compile(r"_clock::now\(|clock_gettime\(|\btime\(nullptr\)|gettimeofday\(")
 SYSTEM_HEADERS = re.compile(r"<(fstream|filesystem|fcntl\.h|poll\.h|unistd\.h|sys/|netinet/|pwd\.h)")
 ENVIRONMENT = re.compile(r"\bgetenv\(|\benviron\b")
@@ -168,7 +168,7 @@ def main():
     for path in tracked():
         text = (ROOT / path).read_text(encoding="utf-8")
         lines = text.splitlines()
-        if path.endswith(".cpp") and not path.startswith("tests/") and re.search(r"#include <(boost/beast|boost/asio/ssl|boost/asio/impl/src|openssl/)", text):
+        if path.endswith(".cpp") and not path.startswith("tests/") and re.search(r"#include <(boost/beast(?!/zlib/)|boost/asio/ssl|boost/asio/impl/src|openssl/)", text):
             network_files.append(path)
         for number, what in breaches_of(path, lines):
             print(f"{path}:{number}: {what}")

@@ -10,6 +10,7 @@ from harness.checks import condition
 from harness.credentials import until_access, user
 from harness.gates import gate
 from harness.guards import GUARDS
+from harness.history import history_chunk
 from harness.kinds import arrival, barrier, permit, phase, semaphore
 from harness.participants import job, pods_of
 from harness.pods import pod, pod_exists
@@ -137,6 +138,8 @@ def test_the_operator_uses_each_rule_of_its_role_and_needs_no_other(world: World
     try:
         with world.namespace() as ns, audited_operator_user(world, rules) as kubeconfig, contextlib.ExitStack() as running:
             world.api.create(ns, "beacons", beacon("b", "switch"))
+            for number in (1, 2, 3):  # the operator appends to the newest chunk, and deletes the oldest one
+                world.api.create(ns, "historychunks", history_chunk("semaphores", number, count=20_000))
             running.enter_context(world.operator(
                 "--leader-elect", "--leader-elect-namespace", ns, kubeconfig=kubeconfig, plugin_dir=shipped_plugins(world),
                 env={"LD_PRELOAD": str(clock), "SLEPT": str(woken)}))

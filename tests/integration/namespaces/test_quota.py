@@ -28,7 +28,7 @@ PERMITS, GATES = "count/permits.sync.konductor.io", "count/gates.sync.konductor.
 
 def test_counts_every_crd_and_jobs_and_pods(world: World) -> None:
     printed = world.run(str(BUILD / "bin/konductor"), "manifests", "--plugin-dir", str(BUILD / "lib/konductor/1")).stdout
-    crds = [name for kind, name in loaded(printed) if kind == "CustomResourceDefinition"]
+    crds = [name for kind, name in loaded(printed) if kind == "CustomResourceDefinition" and not name.startswith("historychunks.")]
     assert set(QUOTA["spec"]["hard"]) == {f"count/{name}" for name in (*crds, "jobs.batch", "pods")}
 
 

@@ -94,6 +94,7 @@ konductor_test(NAME unit_kondctl_views
 konductor_test(NAME unit_history
   SOURCES
     ../operator/history/history_recorder_test.cpp
+    ../operator/history/stored_history_test.cpp
     history/collector_test.cpp
     history/log_reader_test.cpp
     history/summary_test.cpp

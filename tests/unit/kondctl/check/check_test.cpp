@@ -97,6 +97,8 @@ Evidence healthy() {
   put(seen.discovery, "/items/0/metadata/name", kind.group);
   put(seen.discovery, "/items/0/versions/0/resources/0/resource", kind.names.plural);
   put(seen.discovery, "/items/0/versions/0/resources/1/resource", kind.claim.plural);
+  put(seen.discovery, "/items/1/metadata/name", "sync.konductor.io");
+  put(seen.discovery, "/items/1/versions/0/resources/0/resource", "historychunks");
   seen.crds = list_of({core::primitive_crd(kind), core::claim_crd(kind)});
   for (const auto& some :
        {core::mandatory_guards(), core::plugin_policies(seen.kinds), core::shared_guards(core::GuardLevel::warn),
@@ -226,6 +228,8 @@ TEST(Check, finds_missing_manifests_but_accepts_those_that_are_turned_off) {
       {{[](Evidence& e) { put(e.discovery, "/items/0/metadata/name", "apps"); }, "crds=Failed others=NotChecked",
         "install"},
        {[](Evidence& e) { put(e.discovery, "/items/0/versions/0/resources/1", {}); }, "crds=Failed", "does not serve"},
+       {[](Evidence& e) { put(e.discovery, "/items/1/versions/0/resources/0", {}); }, "crds=Warning",
+        "history is lost"},
        {[](Evidence& e) { e.kinds.push_back(test::widget_kind()); }, "", "serves Lamp\n"},
        {[](Evidence& e) { put(e.crds, "/items/1/spec/versions/0/served", false); }, "schemas=Failed", "version v1\n"},
        {[](Evidence& e) { put(e.crds, "/items/0/metadata/deletionTimestamp", "x"); }, "schemas=Failed",

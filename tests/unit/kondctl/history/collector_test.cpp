@@ -55,6 +55,31 @@ TEST(History, orders_the_grants_of_two_leaders_by_their_tokens_unless_they_are_f
   EXPECT_THAT(holders_in(answer), ElementsAre("ann", "bob", "restored"));
 }
 
+TEST(History, the_table_shows_the_outcome_even_if_only_one_leader_has_logged_it) {
+  const auto log_of = [](const char* leader, std::int64_t at, const core::HistoryLine& end) {
+    Replica replica(leader, true, 100);
+    engine::HistoryEntry ended{core::HistoryEvent::ended, wall(at), {}};
+    core::append_fields(ended.fields, {.object = "ns/w", .uid = "u", .granted_at = wall(105)});
+    core::append_fields(ended.fields, end);
+    replica.pass(at, {ended});
+    return replica.text;
+  };
+  for (const auto& [end, shown] : std::vector<std::pair<core::HistoryLine, std::string>>{
+           {{.end = "Expired", .reason = "PodEnded", .outcome = "Succeeded"}, "  Succeeded (PodEnded)\n"},
+           {{.end = "Expired", .reason = "PodEnded"}, "  Expired (PodEnded)\n"},
+           {{.end = "Released", .outcome = "Succeeded"}, "  Succeeded\n"},
+           {{.end = "Finished", .reason = "Failed", .outcome = "Failed"}, "  Failed\n"}}) {
+    const std::string leader = log_of("a", 111, end);
+    const std::string standby = log_of("b", 110, {.end = end.end, .reason = end.reason});
+    for (const std::string& text : {leader + standby, standby + leader}) {
+      const auto answer = Reading{}.of(text);
+      EXPECT_THAT(as_text(answer, false), HasSubstr(shown));
+      EXPECT_EQ(as_json(answer)["holds"][0]["end"], end.end);
+      EXPECT_EQ(as_json(answer)["holds"][0].value("outcome", ""), end.outcome);
+    }
+  }
+}
+
 TEST(History, a_restart_is_a_gap_in_which_an_end_is_unknown) {
   Replica first("a", true, 100);
   first.grant("ann", 110);

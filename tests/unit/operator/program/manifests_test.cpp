@@ -190,6 +190,7 @@ TEST(Rbac, lets_the_operator_do_exactly_what_it_does) {
                          rule("", json::array({"events"}), json::array({"create"})),
                          rule("coordination.k8s.io", json::array({"leases"}), json::array({"create"})),
                          rule_for("konductor", "coordination.k8s.io", "leases", {"get", "patch"}),
+                         rule(ours, json::array({"historychunks"}), {"get", "list", "create", "patch", "delete"}),
                          rule("apiextensions.k8s.io", json::array({"customresourcedefinitions"}),
                               json::array({"list", "watch"})),
                          own_roles,
