@@ -135,10 +135,11 @@ TEST(SeriesWriter, writes_once_a_minute_when_a_chunk_is_full_and_at_shutdown) {
   EXPECT_EQ(lines_of(chunks.lines()).size(), 122);
   for (int number = 150; number < 153; ++number) writer.add(grant_line(number, 100'000), second(150).mono);
   chunks.serve(writer, 150);
-  EXPECT_EQ(lines_of(chunks.lines()).size(), 152);
+  EXPECT_EQ(lines_of(chunks.lines()).size(), 153);
+  writer.add("a\n", second(151).mono);
   writer.stop(second(151).mono);
   chunks.serve(writer, 151);
-  EXPECT_EQ(lines_of(chunks.lines()).size(), 153);
+  EXPECT_EQ(lines_of(chunks.lines()).size(), 154);
   EXPECT_EQ(chunks.objects.size(), 2);
   EXPECT_EQ(chunks.requests[kube::Method::get], 1);
   EXPECT_EQ(writer.wake_at(), std::nullopt);
@@ -217,6 +218,7 @@ TEST(SeriesWriter, writes_although_deletes_fail) {
   }
   EXPECT_TRUE(chunks.lines().ends_with(grant_line(11, 100'000)));
   chunks.refused.reset();
+  writer.add("a\n", second(1900).mono);
   chunks.serve(writer, 2000);
   EXPECT_EQ(chunks.objects.size(), 2);
 }
