@@ -1519,6 +1519,16 @@ rules:
   - get
   - patch
 - apiGroups:
+  - sync.konductor.io
+  resources:
+  - historychunks
+  verbs:
+  - get
+  - list
+  - create
+  - patch
+  - delete
+- apiGroups:
   - apiextensions.k8s.io
   resources:
   - customresourcedefinitions

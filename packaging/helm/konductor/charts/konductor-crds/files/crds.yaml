@@ -4,6 +4,52 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   annotations:
+    kubernetes.io/description: "The history of Konductor's grants"
+  labels:
+    app.kubernetes.io/part-of: konductor
+  name: historychunks.sync.konductor.io
+spec:
+  group: sync.konductor.io
+  names:
+    kind: HistoryChunk
+    listKind: HistoryChunkList
+    plural: historychunks
+    singular: historychunk
+  scope: Namespaced
+  versions:
+  - name: v1
+    schema:
+      openAPIV3Schema:
+        description: "A HistoryChunk stores a part of the history that `kondctl history` shows. The operator writes and deletes it."
+        properties:
+          apiVersion:
+            description: apiVersion is the group and version of this object.
+            type: string
+          kind:
+            description: kind is the kind of this object.
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: spec is the content of the chunk.
+            properties:
+              lines:
+                description: lines has lines of the history, compressed with gzip and encoded in base64.
+                maxLength: 524288
+                type: string
+            required:
+            - lines
+            type: object
+        required:
+        - spec
+        type: object
+    served: true
+    storage: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
     sync.konductor.io/plugin: barrier
     sync.konductor.io/plugin-version: "0.5.3"
   labels:
