@@ -83,6 +83,11 @@ bool wait_if_ungrantable(const Claim& claim, const Spec& spec, const Sink& sink)
   return spec.total.limit == 0;
 }
 
+std::string end_text(std::int64_t pause_end) {
+  constexpr std::int64_t last_time = 253'402'300'799 * second;  // of the year 9999
+  return plugin::time_text(std::min(pause_end, last_time));
+}
+
 std::string too_many_keys() {
   return std::to_string(max_keys) + " keys have used a part of their burst, and more cannot be remembered";
 }
@@ -152,8 +157,7 @@ class Pass {
     const auto key = key_of(claim, spec_);
     if (const auto pause = claim.duration(pause_field)) {
       if (key && !admit_key(claim, *key)) return;
-      if (!try_grant(claim)) return;
-      buckets_.pause(key, std::clamp(*pause, min_pause_duration, spec_.max_pause));
+      if (try_grant(claim)) start_pause(claim, key, *pause);
       return;
     }
     if (const auto units = claim.integer(charge_field)) {
@@ -194,6 +198,22 @@ class Pass {
     sink_.grant_consume(claim.index());
     ++grants;
     return true;
+  }
+
+  /// Only the start of a pause gets an Event, because each worker that gets a 429 response extends the pause. A
+  /// decision may have only a few Events, so only its first key gets one.
+  void start_pause(const Claim& claim, std::optional<KeyDigest> key, std::int64_t duration) {
+    const bool was_paused = buckets_.pause_end(key).has_value();
+    buckets_.pause(key, std::clamp(duration, min_pause_duration, spec_.max_pause));
+    const auto end = buckets_.pause_end(key);
+    if (was_paused || !end || (key && has_announced_key_)) return;
+    if (!key)
+      return sink_.event(KONDUCTOR_EVENT_NORMAL, paused_reason, "a claim has paused it until " + end_text(*end));
+    has_announced_key_ = true;
+    constexpr std::size_t max_key_bytes = 256;
+    const std::string name = plugin::one_line(std::string(claim.string(key_field).value_or("")), max_key_bytes);
+    sink_.event(KONDUCTOR_EVENT_NORMAL, key_paused_reason,
+                "a claim has paused the key " + name + " until " + end_text(*end));
   }
 
   void add_schedule(const Claim& claim, std::optional<KeyDigest> key) {
@@ -273,14 +293,14 @@ class Pass {
   const Sink& sink_;
   std::optional<Competition> competition_;
   std::unordered_map<KeyDigest, std::int64_t> queued_units_;  // the units of each key's earlier claims that still wait
+  bool has_announced_key_ = false;
 };
 
 /// Each status change is a write. So the status has nothing that changes with time alone, except a pause's end.
 void publish_status(const Spec& spec, const Buckets& buckets, const Pass& pass, std::int64_t waiting,
                     const Sink& sink) {
   const auto pause_end = buckets.pause_end();
-  constexpr std::int64_t last_time = 253'402'300'799 * second;  // of the year 9999
-  const std::string until = pause_end ? plugin::time_text(std::min(*pause_end, last_time)) : "";
+  const std::string until = pause_end ? end_text(*pause_end) : "";
   const char* const phase = spec.total.limit == 0 || pause_end ? "Paused" : "Ready";
   sink.status(plugin::JsonWriter()
                   .string("phase", phase)

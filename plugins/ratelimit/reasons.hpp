@@ -30,11 +30,13 @@ inline constexpr const char* throttled_reason = "Throttled";
 inline constexpr const char* key_throttled_reason = "KeyThrottled";
 
 /// Waiting claim: A workload has paused this key of a RateLimit.
+///
+/// An Event has this reason too.
 inline constexpr const char* key_paused_reason = "KeyPaused";
 
 /// Waiting claim: A RateLimit is paused until `status.pausedUntil`.
 ///
-/// The condition Ready has this reason too.
+/// The condition Ready and an Event have this reason too.
 inline constexpr const char* paused_reason = "Paused";
 
 /// Waiting claim: The RateLimit already tracks 1,400 keys that are paused or not refilled, so new keys wait. Spread the

@@ -109,6 +109,20 @@ TEST_F(RateLimitKeys, a_pause_comes_before_the_line_and_no_burst_follows_it) {
   EXPECT_EQ(resumed.look_again_at, world_.now + second / 10);
 }
 
+TEST_F(RateLimitKeys, only_the_start_of_a_pause_leaves_an_event) {
+  const auto events_of_pauses = [this](const Names& keys) {
+    for (std::size_t i = 0; i < keys.size(); ++i)
+      ask("p" + std::to_string(i), keys[i]).set_number("spec.pause", 30 * second);
+    const Decision decision = world_.step();
+    for (std::size_t i = 0; i < keys.size(); ++i) world_.release("p" + std::to_string(i));
+    return decision.events;
+  };
+  EXPECT_EQ(events_of_pauses({"a", "b"}), Names{"KeyPaused: a claim has paused the key a until 2027-01-15T08:00:30Z"});
+  EXPECT_EQ(events_of_pauses({"", ""}), Names{"Paused: a claim has paused it until 2027-01-15T08:00:30Z"});
+  world_.now += second;
+  EXPECT_EQ(events_of_pauses({"", "a"}), Names{});
+}
+
 TEST_F(RateLimitKeys, truncate_shortens_only_a_pause_above_max_pause) {
   const auto paused_until = [this](std::int64_t time, bool truncates) {
     answer_to(ask("pause", "").set_number("spec.pause", time).set_number("spec.truncate", truncates ? 1 : 0));
