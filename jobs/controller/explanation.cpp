@@ -273,7 +273,10 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
   if (const auto failure = failure_of(workload, claims, requirements, context)) {
     const Requirement* failed = failure->requirement;
     const bool has_state = failed != nullptr && failed->watched != nullptr;
-    return {.event = failure->why, .requirement = failed, .cause = has_state ? failed->watched->message : ""};
+    return {.event = failure->why,
+            .requirement = failed,
+            .cause = has_state ? failed->watched->message : "",
+            .ends_workload = failure->ends_workload};
   }
   if (!workload.suspended && workload.type->is_pod()) {
     const auto event = event_of_running_pod(workload, claims, requirements.options, context);

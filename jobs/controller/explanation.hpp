@@ -20,6 +20,7 @@ struct Explanation {
   const Requirement* requirement = nullptr;          // the unmet requirement; points into the Requirements
   std::string cause = {};  // the primitive's own message, by which metrics group blocked workloads
   std::optional<kube::WallTime> changes_at = {};  // when the explanation changes without any event
+  bool ends_workload = false;                     // the workload is about to be failed because of `event`
 
   [[nodiscard]] bool is_warning() const { return event && event->warning; }
   [[nodiscard]] bool has_reason(std::string_view reason) const { return event && event->reason == reason; }

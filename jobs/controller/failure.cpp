@@ -1,6 +1,8 @@
 #include "jobs/controller/failure.hpp"
 
+#include <algorithm>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 namespace konductor::jobs {
 namespace {
@@ -16,6 +18,24 @@ std::optional<std::string> find_claim_failure(const Requirement& requirement, co
   if (message.empty()) return fact;
   // The next workload of a pipeline quotes this message. Keep it short, so that the root cause stays visible.
   return requirement.is_own() ? message : fmt::format("{}: {}", fact, message);
+}
+
+/// Returns ", while it waited for ...", or an empty string if the workload has all that it needs.
+std::string awaited_clause(const Claims& claims, const Requirements& requirements) {
+  // A workload does not request its locks in a fixed order. While a primitive is closed, it requests none.
+  const ManagedClaim* claim = awaited_claim(claims);
+  auto awaited = std::ranges::find_if(requirements.all, [&](const Requirement& requirement) {
+    return requirement.is_closed() || (requirement.kind->mode != core::Mode::granted && !is_met(requirement, claims));
+  });
+  if (awaited == requirements.all.end() && claim != nullptr)
+    awaited = std::ranges::find_if(requirements.all, [claim](const auto& wanted) { return is_for(*claim, wanted); });
+  if (awaited != requirements.all.end() && awaited->is_own())
+    return fmt::format(", while it waited for {}", fmt::join(awaited->items, ", "));
+  if (awaited != requirements.all.end()) return fmt::format(", while it waited for {}", to_string(*awaited));
+  std::vector<std::string> unmet;  // it waits behind other workloads, without a claim of its own
+  for (const Requirement& requirement : requirements.all)
+    if (!is_met(requirement, claims)) unmet.push_back(to_string(requirement));
+  return unmet.empty() ? std::string{} : fmt::format(", while it waited for {}", fmt::join(unmet, " and "));
 }
 
 }  // namespace
@@ -50,8 +70,8 @@ std::optional<Failure> failure_of(const Workload& workload, const Claims& claims
   }
   const auto deadline = deadline_of(workload, requirements);
   if (!deadline || !options.timeout || (context.now < *deadline && !context.cannot_start_now)) return failure;
-  const auto why = fmt::format("the {} did not start within its timeout of {}", workload.type->kind,
-                               kube::to_string(*options.timeout));
+  const auto why = fmt::format("the {} did not start within its timeout of {}{}", workload.type->kind,
+                               kube::to_string(*options.timeout), awaited_clause(claims, requirements));
   return Failure{{/*warning=*/true, wait_timed_out, why}, can_fail};
 }
 

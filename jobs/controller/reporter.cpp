@@ -24,8 +24,12 @@ constexpr kube::Duration max_timer = std::chrono::hours{1};  // a time in a stat
 constexpr std::size_t max_position = 1000;                   // counting the claims ahead stops here
 constexpr std::size_t max_published = 256;  // Events remembered per workload; older ones may be published again
 
+std::string annotation_text(const std::optional<PlanEvent>& event) {
+  return event ? event->reason + ": " + kube::one_line(event->message) : "";
+}
+
 std::size_t hash_of(const PlanEvent& event) {
-  return std::hash<std::string>{}(event.reason + event.message);
+  return std::hash<std::string>{}(annotation_text(event));
 }
 
 /// Returns a clause such as "; 3 Jobs wait before it", or an empty string if no workload is ahead.
@@ -42,15 +46,12 @@ std::string position_clause(const WorkloadView& view, const KnownWorkload& known
   return fmt::format("; {} {}s wait before it", ahead, noun);
 }
 
-std::string annotation_text(const std::optional<PlanEvent>& event) {
-  return event ? event->reason + ": " + kube::one_line(event->message) : "";
-}
-
 }  // namespace
 
 std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requirements& requirements,
                                           Explanation explanation, kube::Now now) {
   const std::string key = workload.key();
+  remember_annotated_event(workload);
   if (workload.suspended && !workload.is_over())
     for (const auto& warning : warnings_about(workload, requirements)) publish(key, warning, now);
 
@@ -75,6 +76,10 @@ std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requir
   if (is_passing(workload, requirements, event, now.mono)) return std::nullopt;
   // The annotation shows that this wait has been reported. A new leader must not repeat the Event of every workload.
   if (!event.warning && workload.annotation(waiting_annotation) == annotation_text(event)) return event;
+  if (explanation.ends_workload) {
+    publish_failure(key, event, now);
+    return event;
+  }
   const bool is_published = publish(key, event, now, explanation.progress);
   if (is_published && event.reason == core::order_unknown) {
     // Workloads with one key were created in the same second, and nobody knows which is newer. Warn them all.
@@ -82,6 +87,14 @@ std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requir
       for (const auto& other : parts_.view.work_order().tied_with(workload, requirement)) publish(other, event, now);
   }
   return event;
+}
+
+/// The annotation shows which Event a previous leader has published last.
+void Reporter::remember_annotated_event(const Workload& workload) {
+  PerWorkload& state = workloads_[workload.key()];
+  const std::string_view annotated = workload.annotation(waiting_annotation);
+  if (!state.is_reported && !annotated.empty()) state.published.insert(std::hash<std::string_view>{}(annotated));
+  state.is_reported = true;
 }
 
 /// A workload with several locks often waits only briefly for its next lock. That is not worth two writes, so a new
@@ -192,6 +205,18 @@ bool Reporter::publish(const std::string& key, const PlanEvent& event, kube::Now
   auto request = core::event_write(announcement, component, parts_.outbox.next_id(), now.server);
   parts_.outbox.send({key, "create events", /*handle=*/{}, Call::Lane::event}, std::move(request));
   return true;
+}
+
+void Reporter::publish_failure(const std::string& key, const PlanEvent& event, kube::Now now) {
+  const auto* known = parts_.view.find(key);
+  if (known == nullptr || !known->workload) return;
+  const Workload& workload = *known->workload;
+  if (!workload.type->is_batch_job() || !workload.manager.empty()) {
+    publish(key, event, now);
+  } else if (workloads_[key].published.insert(hash_of(event)).second) {
+    log_.push_back({event.warning, fmt::format("{} {}: {}", workload.type->singular, to_string(workload.name),
+                                               kube::one_line(event.message))});
+  }
 }
 
 bool Reporter::annotate(const Workload& workload, const std::optional<PlanEvent>& reason, kube::Now now) {

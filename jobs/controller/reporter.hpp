@@ -33,6 +33,9 @@ class Reporter {
   void report_refusal(const Workload& workload, const core::PlanEvent& refusal, kube::Now now);
   /// Publishes an Event, unless it was published before or exceeds a rate limit. Returns whether it did.
   bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
+  /// Like publish(), for the reason with which the workload is failed. Kubernetes' Job controller publishes that reason
+  /// and message itself, so its Jobs get only the line in the log.
+  void publish_failure(const std::string& key, const core::PlanEvent& event, kube::Now now);
   /// Writes the reason into the waiting_annotation, or removes that without a reason. Returns whether it sent a patch.
   bool annotate(const Workload& workload, const std::optional<core::PlanEvent>& reason, kube::Now now);
 
@@ -47,6 +50,7 @@ class Reporter {
     StateTimer late_warning;           // since when Explanation::late_warning has been the same
     StateTimer outdated;               // since when the waiting_annotation has been out of date
     std::set<std::size_t> published;   // hashes of the reasons and messages of Events
+    bool is_reported = false;          // this process has called report() for it
     std::optional<Obstacle> obstacle;  // why it is blocked, for the metrics
     std::string refused_state;         // resourceVersion and message at the last Event about a refused start
     kube::MonoTime refusal_published = kube::MonoTime::min();
@@ -57,6 +61,7 @@ class Reporter {
     kube::Pacer warnings;  // separate, so that many waiting workloads displace no Warning
   };
 
+  void remember_annotated_event(const Workload& workload);
   bool is_passing(const Workload& workload, const Requirements& requirements, const core::PlanEvent& event,
                   kube::MonoTime now);
   void promote_late_warning(const Workload& workload, Explanation& explanation, kube::MonoTime now);

@@ -215,7 +215,7 @@ std::optional<core::PlanEvent> WorkloadMachine::report(const KnownWorkload& know
   reporter_.report_refusal(workload, *refusal, now);
   if (!is_timed_out) return refusal;
   explanation.event->message += ": " + refusal->message;
-  reporter_.publish(workload.key(), *explanation.event, now);
+  reporter_.publish_failure(workload.key(), *explanation.event, now);
   return workload.type->can_be_failed() ? explanation.event : refusal;
 }
 

@@ -61,7 +61,7 @@ void WorkloadWriter::end(const Workload& workload, const std::optional<core::Pla
 
 void WorkloadWriter::fail_pending(const Workload& job, const core::PlanEvent& reason, kube::Now now) {
   Call call = patch_call(parts_.view, job, [this, key = job.key(), reason](kube::Now then) {
-    parts_.reporter.publish(key, reason, then);
+    parts_.reporter.publish_failure(key, reason, then);
   });
   call.operation = fmt::format("end {} {}", job.type->singular, to_string(job.name));
   parts_.outbox.send(std::move(call), fail_workload(job, reason, now.server));

@@ -86,9 +86,10 @@ class Jobs:
             self.api.request("DELETE", path, {"gracePeriodSeconds": 0}, expect_ok=False)
 
     def events(self, name: str) -> list[str]:
-        """As "Reason: message"."""
-        mine = [one for one in self.api.list(self.ns, "events")
-                if one["involvedObject"]["name"] == name and one["source"].get("component") == "konductor-jobs"]
+        """As "Reason: message". Kubernetes' Job controller publishes the reason with which Konductor has failed a Job."""
+        failures = ("WaitTimedOut", "PendingTimedOut", "DependencyFailed", "Superseded")
+        mine = [one for one in self.api.list(self.ns, "events") if one["involvedObject"]["name"] == name
+                and (one["source"].get("component") == "konductor-jobs" or one["reason"] in failures)]
         return [f"{one['reason']}: {one['message']}" for one in sorted(mine, key=lambda one: one["firstTimestamp"])]
 
     def until_event(self, name: str, words: str, timeout: float = 30) -> None:

@@ -175,7 +175,7 @@ TEST_F(OwnPrimitive, that_fails_ends_the_job) {
   EXPECT_EQ(status["startTime"], "1970-01-01T00:50:00Z");
   EXPECT_EQ(status["conditions"][0]["type"], "FailureTarget");
   EXPECT_EQ(status["conditions"][0]["message"], "because");
-  EXPECT_THAT(bench.events, ElementsAre("Warning DependencyFailed: because"));
+  EXPECT_THAT(bench.events, IsEmpty()) << "the Job controller publishes the condition";
   bench.answer(fails, patched(follower("job/a").object(), fails.request.body, 900));
   bench.widget(own_widget("Open"));
   EXPECT_THAT(bench.work(), IsEmpty());
@@ -195,7 +195,8 @@ TEST_F(OwnPrimitive, and_the_annotation_on_failure_say_whether_a_job_fails) {
     other.widgets_listed();
     other.start({job.object()});
     EXPECT_EQ(other.work().size(), writes);
-    EXPECT_THAT(other.events, ElementsAre(testing::StartsWith("Warning DependencyFailed: ")));
+    EXPECT_THAT(other.events,
+                testing::Contains(testing::StartsWith("Warning DependencyFailed: ")).Times(writes == 0 ? 1 : 0));
   }
 }
 
@@ -204,7 +205,9 @@ TEST_F(OwnPrimitive, does_not_keep_a_job_beyond_its_timeout) {
   EXPECT_THAT(bench.work(), IsEmpty());
   EXPECT_EQ(bench.machine.wake_at(), bench.now.mono + 200s);
   bench.pass(200s);
-  EXPECT_EQ(body(bench.only())["status"]["conditions"][0]["reason"], "WaitTimedOut");
+  const json condition = body(bench.only())["status"]["conditions"][0];
+  EXPECT_EQ(condition["reason"], "WaitTimedOut");
+  EXPECT_EQ(condition["message"], "the Job did not start within its timeout of 20m, while it waited for job/a");
 }
 
 TEST_F(OwnPrimitive, gets_time_to_open_for_a_job_that_must_start_now) {

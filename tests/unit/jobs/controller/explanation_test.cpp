@@ -7,12 +7,12 @@
 namespace konductor::test {
 namespace {
 
-std::string said(const JobObject& object, const std::vector<KeptTicket>& tickets) {
+std::string said(const JobObject& object, const std::vector<KeptTicket>& tickets, kube::WallTime now = {}) {
   const std::vector kinds = {widgets()};
   const auto job = *jobs::parse_workload(object.object());
   std::vector<jobs::ManagedClaim> claims;
   for (const auto& ticket : tickets) claims.push_back(*jobs::parse_managed_claim(ticket.object(), kinds.front()));
-  const auto remark = jobs::explain(job, claims, jobs::requirements_of(job, kinds)).event;
+  const auto remark = jobs::explain(job, claims, jobs::requirements_of(job, kinds), {.now = now}).event;
   if (!remark) return {};
   return (remark->warning ? "Warning " : "Normal ") + remark->reason + ": " + remark->message;
 }
@@ -62,6 +62,24 @@ TEST(Remark, says_why_a_job_waits_and_what_is_wrong) {
        "with is gone, so it counts against no limit"},
   };
   for (const auto& [job, tickets, expected] : cases) EXPECT_EQ(said(job, tickets), expected);
+}
+
+TEST(Remark, names_what_a_job_awaited_at_its_timeout) {
+  const JobObject job{.labels = {{"sync.konductor.io/wait", "true"}},
+                      .annotations = {{jobs::for_annotation, "widget/a, widget/w"}, {jobs::timeout_annotation, "1m"}}};
+  const std::string timed_out = "Warning WaitTimedOut: the Job did not start within its timeout of 1m, while it ";
+  EXPECT_EQ(said(job, {KeptTicket{.phase = "Pending"}}, kube::WallTime::max()), timed_out + "waited for widget w");
+  EXPECT_EQ(said(job, {}, kube::WallTime::max()), timed_out + "waited for widget a and widget w");
+}
+
+TEST(Remark, is_not_published_again_by_a_new_leader) {
+  const KeptTicket ticket{.phase = "Pending", .reason = "ExceedsLimit", .message = "too much"};
+  for (const auto& [annotated, events] : {std::pair{"ExceedsLimit: widget w: too much", 0U}, {"Waiting: so far", 1U}}) {
+    JobBench bench;
+    bench.start({JobObject{.annotations = {{jobs::waiting_annotation, annotated}}}.object()}, {ticket.object()});
+    static_cast<void>(bench.work());
+    EXPECT_EQ(bench.events.size(), events) << annotated;
+  }
 }
 
 }  // namespace

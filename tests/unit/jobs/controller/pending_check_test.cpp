@@ -93,7 +93,8 @@ TEST(PendingJob, fails_at_its_timeout_and_keeps_its_claim_until_its_pods_are_gon
   EXPECT_THAT(bench.run_for(1h), ElementsAre(list, failure));
   EXPECT_EQ(bench.job_object["status"]["conditions"][0]["type"], "FailureTarget");
   EXPECT_EQ(bench.job_object["status"]["conditions"][0]["reason"], "PendingTimedOut");
-  EXPECT_THAT(bench.events, ElementsAre(AllOf(StartsWith("Warning PendingTimedOut"), HasSubstr("ImagePullBackOff"))));
+  EXPECT_THAT(bench.job_object["status"]["conditions"][0]["message"].dump(), HasSubstr("ImagePullBackOff"));
+  EXPECT_THAT(bench.events, IsEmpty()) << "the Job controller publishes the condition";
 
   bench.job(patched(bench.job_object, R"({"status": {"conditions": [{"type": "Failed", "status": "True"}]}})", 600));
   EXPECT_THAT(bench.run_for(3s), testing::Each(list));
