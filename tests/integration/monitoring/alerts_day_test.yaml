@@ -35,3 +35,13 @@ tests:
   - expr: count by (alertname, name) (count_over_time(ALERTS{alertstate="firing"}[13h]))
     eval_time: 13h
     exp_samples: [{labels: '{alertname="KonductorObjectNotReady", name="never"}', value: 1}]
+
+- name: a pause by a user is forgotten
+  interval: 1m
+  input_series:
+  - {series: 'konductor_leading{pod="a"}', values: '1+0x1500'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="db", cause="Paused", reason="PausedByUser"}', values: '1+0x1500'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="S", namespace="n", name="db"}', values: '0+60x1500'}
+  promql_expr_test:
+  - {expr: &severities 'count by (alertname, severity) (ALERTS{alertstate="firing"})', eval_time: 23h, exp_samples: []}
+  - {expr: *severities, eval_time: 25h, exp_samples: [{labels: '{alertname="KonductorLongPause", severity="info"}', value: 1}]}

@@ -256,3 +256,45 @@ tests:
     eval_time: 9m
     exp_samples: [{labels: '{alertname="KonductorLongClosed", name="g"}', value: 1}, {labels: '{alertname="KonductorLongClosed", name="j"}', value: 1}]
   - {expr: *firing, eval_time: 14m, exp_samples: []}
+
+- name: holders fail, a retry succeeds, and failures pause an object until it is resumed
+  interval: 1m
+  input_series:
+  - *leader
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="failing", cause="HoldersFailing"}', values: '1+0x15 stale'}
+  - {series: 'konductor_object_blocked{kind="O", namespace="n", name="retried", cause="HoldersFailing"}', values: '1+0x2 stale'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="stops", cause="HoldersFailing"}', values: '1+0x9 stale'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="stops", cause="Paused", reason="PausedAfterFailures"}', values: '_x10 1+0x5 stale'}
+  promql_expr_test:
+  - {expr: *firing, eval_time: 4m, exp_samples: []}
+  - expr: *firing
+    eval_time: 7m
+    exp_samples: [{labels: '{alertname="KonductorHoldersFailing", name="failing"}', value: 1}, {labels: '{alertname="KonductorHoldersFailing", name="stops"}', value: 1}]
+  - expr: *firing
+    eval_time: 10m
+    exp_samples: [{labels: '{alertname="KonductorHoldersFailing", name="failing"}', value: 1}, {labels: '{alertname="KonductorPausedAfterFailures", name="stops"}', value: 1}]
+  - {expr: *firing, eval_time: 18m, exp_samples: []}
+
+- name: failures hide no long wait; a pause by a user fires nothing, also while its queue catches up
+  interval: 1m
+  input_series:
+  - *leader
+  - {series: 'konductor_kind_info{kind="S", mode="granted"}', values: '1+0x120'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="long", cause="HoldersFailing"}', values: '1+0x120'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="S", namespace="n", name="long"}', values: '0+60x120'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="full", cause="HoldersFailing"}', values: '1+0x120'}
+  - {series: 'konductor_object_utilization{kind="S", namespace="n", name="full"}', values: '1+0x120'}
+  - {series: 'konductor_object_waiting{kind="S", namespace="n", name="full"}', values: '1+0x120'}
+  - {series: 'konductor_object_blocked{kind="S", namespace="n", name="paused", cause="Paused", reason="PausedByUser"}', values: '1+0x80 stale'}
+  - {series: 'konductor_object_utilization{kind="S", namespace="n", name="paused"}', values: '1+0x120'}
+  - {series: 'konductor_object_waiting{kind="S", namespace="n", name="paused"}', values: '9+0x120'}
+  - {series: 'konductor_object_oldest_wait_seconds{kind="S", namespace="n", name="paused"}', values: '0+60x120'}
+  promql_expr_test:
+  - expr: *firing
+    eval_time: 75m
+    exp_samples: &only_failures
+    - {labels: '{alertname="KonductorHoldersFailing", name="long"}', value: 1}
+    - {labels: '{alertname="KonductorLongWait", name="long"}', value: 1}
+    - {labels: '{alertname="KonductorHoldersFailing", name="full"}', value: 1}
+    - {labels: '{alertname="KonductorFull", name="full"}', value: 1}
+  - {expr: *firing, eval_time: 100m, exp_samples: *only_failures}
