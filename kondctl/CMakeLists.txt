@@ -161,6 +161,7 @@ konductor_library(kondctl_terminal
     tables/claim_order.cpp
     tables/claim_tables.cpp
     tables/colour.cpp
+    tables/present_pause.cpp
     tables/primitive_tables.cpp
     tables/status_lists.cpp
     tables/table.cpp
@@ -199,6 +200,7 @@ konductor_library(kondctl_terminal
     tables/claim_order.hpp
     tables/claim_tables.hpp
     tables/colour.hpp
+    tables/present_pause.hpp
     tables/primitive_tables.hpp
     tables/status_lists.hpp
     tables/table.hpp
@@ -234,6 +236,7 @@ konductor_library(kondctl_views
   SOURCES
     why/advice/cycles.cpp
     why/advice/findings.cpp
+    why/advice/final_fixes.cpp
     why/advice/normal_waits.cpp
     why/advice/queue_fixes.cpp
     why/advice/root_causes.cpp
@@ -248,6 +251,7 @@ konductor_library(kondctl_views
     why/graph/deadlock.cpp
     why/graph/expired_holders.cpp
     why/graph/facts.cpp
+    why/graph/failing_holders.cpp
     why/graph/gated_pods.cpp
     why/graph/graph.cpp
     why/graph/imposed_rules.cpp
@@ -260,6 +264,7 @@ konductor_library(kondctl_views
     why/graph/pod_labels.cpp
     why/graph/primitive_node.cpp
     why/graph/refused_starts.cpp
+    why/graph/refused_work.cpp
     why/graph/remarks.cpp
     why/graph/revocations.cpp
     why/graph/rollouts.cpp
@@ -278,6 +283,7 @@ konductor_library(kondctl_views
     why/views/why_report.cpp
     ${embedded_dashboard}
   HEADERS
+    why/advice/final_fixes.hpp
     why/advice/findings.hpp
     why/advice/queue_fixes.hpp
     why/advice/root_causes.hpp

@@ -5,6 +5,7 @@
 #include "core/decision/description.hpp"
 #include "core/decision/turns.hpp"
 #include "kondctl/protocol/acquire/occupancy.hpp"
+#include "kondctl/tables/present_pause.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
@@ -161,6 +162,14 @@ PresentQueue::PresentQueue(std::span<const core::Claim* const> claims, const cor
     if (const core::Claim* claim = decision->claims[verdict.claim])
       entries_.emplace(claim->metadata.key,
                        Entry{entries_.size(), has_whole_input ? confirmed_message(*claim, verdict) : std::nullopt});
+  // The plugin knows nothing of a pause. So its order is the one after the pause, but its messages do not apply.
+  if (const auto pause = present_pause(kind, primitive, now)) {
+    for (const core::Claim* claim : shown) {
+      if (claim->status.phase != core::Phase::pending) continue;
+      Entry& entry = entries_.try_emplace(claim->metadata.key, Entry{entries_.size(), std::nullopt}).first->second;
+      entry.message = Message{pause->text, /*is_own=*/true};
+    }
+  }
   if (plan.look_again_at) valid_until_ = kube::WallTime{kube::Duration{*plan.look_again_at}};
 }
 

@@ -1,6 +1,9 @@
 #include "kondctl/tables/claim_tables.hpp"
 
+#include "core/decision/description.hpp"
+#include "core/decision/holder_lines.hpp"
 #include "core/model/confirmation.hpp"
+#include "core/model/pause.hpp"
 #include "core/model/readiness.hpp"
 #include "core/model/unknown_field.hpp"
 #include "core/model/wait_verdict.hpp"
@@ -121,6 +124,25 @@ bool has_current_message(const std::string& reason, const core::KindDeclaration&
          reason == kind.names.kind + core::not_found_suffix;
 }
 
+std::string state_of_holder(const core::Claim& claim) {
+  if (claim.awaits_record()) return "has finished: " + kube::one_line(claim.spec.outcome, max_reason_bytes);
+  return claim.status.phase == core::Phase::granted ? "" : std::string(to_string(claim.status.phase));
+}
+
+// Returns a line about the holders that status.holders omits, or an empty string if that list is complete.
+std::string omitted_holders(const json& primitive, const json& holders, const core::KindDeclaration& kind,
+                            kube::WallTime now) {
+  if (holders.size() < core::max_holder_lines) return {};
+  const auto facts = core::describe(kind, std::make_shared<const json>(primitive), now);
+  if (!facts || !facts->usage.is_stated) return "and perhaps more\n";
+  std::int64_t rest = facts->usage.used;
+  for (const json& holder : holders)
+    rest -= std::clamp<std::int64_t>(kube::integer_at(holder, "units").value_or(1), 0, std::max<std::int64_t>(rest, 0));
+  if (rest <= 0) return {};
+  if (kind.units_field.empty()) return fmt::format("and {} more\n", rest);
+  return fmt::format("and more holders, which hold {} of the {} in use\n", rest, facts->usage.used);
+}
+
 }  // namespace
 
 std::string as_last_known(const std::string& text) {
@@ -133,6 +155,7 @@ std::string explain_waiting_claim(const ClaimSnapshot& view, const core::KindDec
   std::string stored = kube::one_line(view.why(), max_reason_bytes);
   if (has_current_message(view.claim.status.reason, kind)) return stored;
   if (present_message) return kube::one_line(*present_message, max_reason_bytes);
+  if (core::is_pause_reason(view.claim.status.reason)) return stored;
   return view.has_own_message() ? as_last_known(stored) : stored;
 }
 
@@ -170,14 +193,13 @@ GroupedClaims sorted_claims(std::vector<json> objects, const core::KindDeclarati
 std::string holders_table(const GroupedClaims& claims, const core::KindDeclaration& kind, kube::WallTime now) {
   if (claims.holding.empty())
     return kind.consumes() ? "its grants are used at once, and nobody holds them\n" : "nobody holds it\n";
-  // The column without a title shows the phase of a holder that is not simply Granted, such as Revoking.
+  // The column without a title shows the state of a holder that is not simply Granted, such as Revoking.
   std::vector<Row> rows{{"HELD BY", "CLAIM", column_title(kind.units_field), "SINCE", "EXPIRES", "TTL", "TOKEN", ""}};
   for (const ListedClaim& shown : claims.holding) {
     const core::Claim& claim = shown.view.claim;
     rows.push_back({kube::one_line(claim.spec.holder, max_holder_bytes), shown.view.shown_name(),
                     std::to_string(claim.status.held_units), age(claim.status.granted_at, now), expiry_text(claim, now),
-                    ttl_of(claim), std::to_string(claim.status.token),
-                    claim.status.phase == core::Phase::granted ? "" : std::string(to_string(claim.status.phase))});
+                    ttl_of(claim), std::to_string(claim.status.token), state_of_holder(claim)});
   }
   add_kind_columns(rows, claims.holding, kind);
   add_note_column(rows, claims.holding);
@@ -281,7 +303,7 @@ std::string status_holders_table(const json& primitive, const core::KindDeclarat
                     since.empty() ? std::string{} : age(since, now)});
     if (!kind.given_word.empty()) rows.back().push_back(kube::one_line(text_at(holder, "given"), max_reason_bytes));
   }
-  return render_with_optional_units(rows, kind, /*units_column=*/2);
+  return render_with_optional_units(rows, kind, /*units_column=*/2) + omitted_holders(primitive, *holders, kind, now);
 }
 
 }  // namespace konductor::kondctl

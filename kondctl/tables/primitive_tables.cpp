@@ -1,11 +1,13 @@
 #include "kondctl/tables/primitive_tables.hpp"
 
+#include "core/decision/holder_lines.hpp"
 #include "core/decision/problems.hpp"
 #include "kube/values/json_fields.hpp"
 #include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -23,6 +25,15 @@ std::vector<const core::ColumnDeclaration*> columns_of(const core::KindDeclarati
     if (column.role == core::ResourceRole::primitive && (shape.wide || column.priority == 0))
       columns.push_back(&column);
   return columns;
+}
+
+/// A column can name only one holder. Returns " and 2 more" for such a column, so that the name is not taken for all.
+std::string other_holders(const json& primitive, const core::ColumnDeclaration& column) {
+  if (column.json_path != ".status.holders[0].holder") return {};
+  const json* holders = kube::find_path(primitive, "status.holders");
+  if (holders == nullptr || !holders->is_array() || holders->size() < 2) return {};
+  const bool is_complete = holders->size() < core::max_holder_lines;
+  return fmt::format(" and {}{} more", is_complete ? "" : "at least ", holders->size() - 1);
 }
 
 }  // namespace
@@ -74,7 +85,7 @@ std::string StreamingTable::rows(const std::vector<json>& objects, const std::st
 
 std::string cell_of(const json& primitive, const core::ColumnDeclaration& column, const core::KindDeclaration& kind,
                     kube::WallTime now) {
-  if (column.json_path != phase_path) return cell(primitive, column, now);
+  if (column.json_path != phase_path) return cell(primitive, column, now) + other_holders(primitive, column);
   return kube::one_line(core::phase_column(primitive, kind), max_phase_bytes);
 }
 

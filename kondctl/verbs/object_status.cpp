@@ -2,6 +2,7 @@
 
 #include "core/decision/description.hpp"
 #include "kondctl/tables/claim_order.hpp"
+#include "kondctl/tables/present_pause.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/tables/status_lists.hpp"
 #include "kondctl/tables/table.hpp"
@@ -13,6 +14,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <fmt/format.h>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -28,7 +30,7 @@ std::string condition_cell(const json& condition) {
   std::string status = text_at(condition, "status");
   status.resize(std::max(status.size(), status_width), ' ');
   return status + "   " +
-         kube::one_line(text_at(condition, "reason") + ": " + text_at(condition, "message"), /*limit=*/300);
+         kube::one_line(text_at(condition, "reason") + ": " + text_at(condition, "message"), /*limit=*/1024);
 }
 
 /// Returns a line if the operator has not observed the current spec, or an empty string.
@@ -65,6 +67,16 @@ std::string summary_table(const json& object, const core::KindDeclaration& kind,
     for (const json& condition : *conditions)
       rows.push_back({"  " + text_at(condition, "type"), condition_cell(condition)});
   return render_table(rows, tints) + staleness_note(object, has_conditions);
+}
+
+/// A long queue pushes the conditions off the screen, so the output ends with the pause.
+std::string pause_note(const json& object, const core::KindDeclaration& kind, kube::WallTime now) {
+  const auto primitive = core::parse_primitive(std::make_shared<const json>(object));
+  const auto pause = primitive ? present_pause(kind, *primitive, now) : std::nullopt;
+  if (!pause) return {};
+  std::string note = fmt::format("\nit grants nothing, and is {}\n", pause->text);
+  if (!pause->resume_command.empty()) note += fmt::format("to end the pause: {}\n", pause->resume_command);
+  return note;
 }
 
 json objects_of(const std::vector<ListedClaim>& claims) {
@@ -145,7 +157,7 @@ std::string format_status(const json& object, const ObjectClaims& claims, const 
   std::string text = kind.names.singular + " " + kube::visible(kube::to_string(name_of(object))) + "\n";
   text += summary_table(object, kind, options.colours, now);
   if (!lists.empty()) text += "\n" + lists;
-  return text + as_text(object, claims, kind, now);
+  return text + as_text(object, claims, kind, now) + pause_note(object, kind, now);
 }
 
 }  // namespace konductor::kondctl

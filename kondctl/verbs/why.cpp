@@ -28,7 +28,7 @@ std::string nothing_waits_message(const Inventory& inventory) {
 /// Prints what may be missing from the list, and alerts such as deadlocks or an operator without a leader.
 void note_gaps(Session& session, const Graph& graph) {
   for (const std::string& hidden : graph.hidden) session.console.note("the list may be incomplete: " + hidden);
-  for (const Finding& alert : alerts_of(graph, session.client->server_now())) session.console.note(alert.cause.message);
+  for (const Finding& alert : alerts_of(graph, session.client->server_now())) session.console.note(line_of(alert));
   // The alerts do not cover an unknown leader. There is a warning for every state except `leads`.
   if (graph.operator_leader.state == Leadership::State::unknown)
     session.console.note(*find_operator_leader_warning(graph.operator_leader));

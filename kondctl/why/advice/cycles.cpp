@@ -136,7 +136,7 @@ std::string describe_cycle(const Graph& graph, const std::vector<NodeId>& cycle)
 Fix fix_for_deadlock(const Graph& graph, const std::vector<NodeId>& deadlock) {
   const std::vector<LinkId> links = links_within(graph, deadlock);
   if (auto fix = fix_for_double_request(graph, links)) return std::move(*fix);
-  // If a holder that may not be ended is the only choice, it is still named here, and protect_unfinished_work()
+  // If a holder that may not be ended is the only choice, it is still named here, and with_final_fixes()
   // replaces the fix by a warning.
   const Link* held = newest_among<HoldLink>(graph, links);
   const Link* waits = newest_among<WaitLink>(graph, links);
@@ -149,8 +149,7 @@ Fix fix_for_deadlock(const Graph& graph, const std::vector<NodeId>& deadlock) {
   });
   if (dependency == links.end()) return hint("Remove one of these dependencies");
   const Link& link = graph.links[*dependency];
-  return safe_fix("Remove one of these dependencies, for example that on " + graph.subject(link.to),
-                  graph.edit_command(link.from));
+  return graph.edit_fix(link.from, "Remove one of these dependencies, for example that on " + graph.subject(link.to));
 }
 
 }  // namespace konductor::kondctl

@@ -2,8 +2,10 @@
 // program is the operator, `konductor jobs` or `konductor pods`.
 #include "kondctl/why/advice/findings.hpp"
 
+#include "core/model/pause.hpp"
 #include "core/model/reasons.hpp"
 #include "jobs/claims/requirements.hpp"
+#include "kondctl/why/advice/final_fixes.hpp"
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/root_causes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
@@ -198,7 +200,8 @@ bool cannot_work(const Node& node, kube::WallTime now) {
   if (!node.cause || node.cause->normal_until > now) return false;
   const std::string& reason = node.cause->reason;
   return reason == not_running_reason || reason == core::no_pod_reason || reason == sidecar_reason ||
-         reason == suspended_reason || reason == jobs::start_refused || reason == jobs::request_failed;
+         reason == suspended_reason || reason == jobs::start_refused || reason == jobs::request_failed ||
+         reason == holder_back_off_reason;
 }
 
 /// Returns a finding for each holder that cannot work. Its key is the node with the problem: the holder or its Pod.
@@ -224,14 +227,13 @@ std::vector<std::pair<NodeId, Finding>> idle_holders_in(const Graph& graph, cons
 std::vector<Finding> normal_waits_in(const Graph& graph, const Subgraph& scope, kube::WallTime now) {
   std::vector<Finding> found;
   if (auto cycle = possible_deadlock_in(graph, scope)) found.push_back(std::move(*cycle));
-  const bool is_healthy = found.empty() && are_seen_working(graph, scope.links);
   std::set<NodeId> seen;
   for (const LinkId id : scope.links) {
     const Link& link = graph.links[id];
     if (found.size() == max_findings) break;
     if (!link.is<WaitLink>() && !link.is<DependencyLink>()) continue;
     if (!seen.insert(link.to).second) continue;
-    if (auto normal_wait = explain_normal_wait(graph, id, is_healthy, now)) found.push_back(std::move(*normal_wait));
+    if (auto normal_wait = explain_normal_wait(graph, id, now)) found.push_back(std::move(*normal_wait));
   }
   return found;
 }
@@ -283,21 +285,44 @@ std::vector<Finding> remarks_in(const Graph& graph, const Subgraph& scope) {
   return found;
 }
 
-/// Every finding passes through here. Replaces fixes that end a worker in Graph::must_finish, and sets Cause::advice.
-std::vector<Finding> protect_unfinished_work(const Graph& graph, std::vector<Finding> found) {
-  for (Finding& finding : found) {
-    std::vector<Fix>& fixes = finding.cause.fixes;
-    for (Fix& fix : fixes) {
-      if (!fix.ended_worker) continue;
-      const auto held = graph.must_finish.find(id_of(*fix.ended_worker));
-      if (held == graph.must_finish.end()) continue;
-      fix = hint(fmt::format("Do not end {} before you have asked its owner: its work under {} may be half done",
-                             graph.label(*fix.ended_worker), graph.subject(held->second)));
-    }
-    fixes.erase(std::ranges::unique(fixes).begin(), fixes.end());  // several fixes may have become the same hint
-    if (!fixes.empty()) finding.cause.advice = line_of(fixes.front());
+/// Appends the wanted notices. It leaves out those that `found` already has as the cause of a node.
+template <class IsWanted>
+void append_notices(const Graph& graph, const IsWanted& is_wanted, std::vector<Finding>& found) {
+  for (const Notice& notice : graph.notices) {
+    const auto is_same = [&notice](const Finding& other) {
+      return other.cause.message == notice.finding.cause.message;
+    };
+    if (is_wanted(notice) && std::ranges::none_of(found, is_same)) found.push_back(notice.finding);
   }
-  return found;
+}
+
+void append_notices_in(const Graph& graph, const Subgraph& scope, bool are_harmless, std::vector<Finding>& found) {
+  const auto is_reached = [&scope](NodeId id) { return scope.contains[id]; };
+  const auto is_wanted = [&](const Notice& notice) {
+    return is_harmless(notice.finding.cause) == are_harmless &&
+           (is_reached(notice.finding.nodes.front()) || std::ranges::any_of(notice.workers, is_reached));
+  };
+  append_notices(graph, is_wanted, found);
+}
+
+bool is_problem_at_home(const Graph& graph, const Notice& notice) {
+  const auto is_home = [&graph](NodeId id) { return graph.nodes[id].ref.ns == graph.home; };
+  return !is_harmless(notice.finding.cause) &&
+         (graph.concerns_home(notice.finding.nodes.front()) || std::ranges::any_of(notice.workers, is_home));
+}
+
+/// Appends the paused primitives, and those whose holders fail.
+void append_pauses_and_failures(const Graph& graph, std::vector<Finding>& found) {
+  for (NodeId id = 0; id < graph.nodes.size(); ++id) {
+    const auto& cause = graph.nodes[id].cause;
+    if (cause && graph.nodes[id].is<PrimitiveNode>() && core::is_pause_reason(cause->reason) && graph.concerns_home(id))
+      found.push_back({*cause, {id}});
+  }
+  const auto is_wanted = [&graph](const Notice& notice) {
+    const std::string& reason = notice.finding.cause.reason;
+    return (reason == core::holders_failing || core::is_pause_reason(reason)) && is_problem_at_home(graph, notice);
+  };
+  append_notices(graph, is_wanted, found);
 }
 
 }  // namespace
@@ -318,14 +343,17 @@ std::vector<Finding> findings_for(const Graph& graph, const Subject& subject, ku
       found.push_back({*cause, {waiter}});
   }
   if (auto idle = idle_holders_in(graph, scope, now); !idle.empty()) found.push_back(std::move(idle.front().second));
-  if (found.empty()) found = normal_waits_in(graph, scope, now);
+  const bool is_explained = !found.empty();
+  append_notices_in(graph, scope, /*are_harmless=*/false, found);
+  if (!is_explained) found.append_range(normal_waits_in(graph, scope, now));
   append_uncounted_work(graph, [&scope](NodeId id) { return scope.contains[id]; }, found);
   for (Finding& remark : remarks_in(graph, scope)) {
     const auto has_its_fixes = [&remark](const Finding& other) { return other.cause.fixes == remark.cause.fixes; };
     if (std::ranges::none_of(found, has_its_fixes)) found.push_back(std::move(remark));
   }
+  append_notices_in(graph, scope, /*are_harmless=*/true, found);
   if (found.size() > max_findings) found.resize(max_findings);
-  return protect_unfinished_work(graph, std::move(found));
+  return with_final_fixes(graph, std::move(found));
 }
 
 std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
@@ -349,16 +377,22 @@ std::vector<Finding> root_causes_in(const Graph& graph, kube::WallTime now) {
     if (node.queue().empty() || !waits_for_replicas(graph, graph.links[node.queue().front()])) continue;
     const auto is_deadlocked = [&graph](LinkId link) { return graph.nodes[graph.links[link].from].is_deadlocked; };
     if (std::ranges::any_of(node.queue(), is_deadlocked)) continue;
-    auto by_replicas = explain_normal_wait(graph, node.queue().front(), /*is_healthy=*/false, now);
+    auto by_replicas = explain_normal_wait(graph, node.queue().front(), now);
     if (!by_replicas || is_harmless(by_replicas->cause)) continue;
     by_replicas->cause.blocked_workers = consequences.workers_behind({id});
     found.push_back(std::move(*by_replicas));
   }
+  // A worker that runs without its claim is a root cause already, and fold_similar() may have merged it with others.
+  const auto is_further_problem = [&](const Notice& notice) {
+    const bool is_of_worker = notice.finding.nodes.size() > 1 && scope.contains[notice.finding.nodes.back()];
+    return !is_of_worker && is_problem_at_home(graph, notice);
+  };
+  append_notices(graph, is_further_problem, found);
   append_uncounted_at_home(graph, found);
   std::ranges::stable_sort(found, std::greater{}, [](const Finding& finding) {
     return std::pair(is_about_program(finding.cause), finding.nodes.size() + finding.cause.blocked_workers.size());
   });
-  return protect_unfinished_work(graph, std::move(found));
+  return with_final_fixes(graph, std::move(found));
 }
 
 std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
@@ -374,7 +408,15 @@ std::vector<Finding> alerts_of(const Graph& graph, kube::WallTime now) {
   for (const Link& link : graph.links) add_unanswered(link.cause, link.from);
   check_programs(graph, all, /*needs_operator=*/true, found);
   append_uncounted_at_home(graph, found);
-  return protect_unfinished_work(graph, std::move(found));
+  append_pauses_and_failures(graph, found);
+  return with_final_fixes(graph, std::move(found));
+}
+
+std::string line_of(const Finding& alert) {
+  const Cause& cause = alert.cause;
+  // The last fix of a pause ends it.
+  if (!core::is_pause_reason(cause.reason) || cause.fixes.empty()) return cause.message;
+  return fmt::format("{}. {}: {}", cause.message, cause.fixes.back().text, cause.fixes.back().command);
 }
 
 }  // namespace konductor::kondctl

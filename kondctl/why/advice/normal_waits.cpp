@@ -1,6 +1,6 @@
-// Explains waits in which nothing is broken: a primitive is in use, or awaited work is still running.
-// explain_normal_wait() chooses one of three explanations: in_progress() if no holder is in the way, held_by_replicas()
-// if the holders never end by themselves, and otherwise in_use().
+// Explains waits in which kondctl has found no problem: a primitive is in use, or awaited work is still running.
+// explain_normal_wait() chooses in_progress() if no holder is in the way, held_by_finished_work() if the holders' work
+// has ended, held_by_replicas() if the holders never end by themselves, and otherwise in_use().
 #include "kondctl/why/advice/queue_fixes.hpp"
 #include "kondctl/why/advice/wait_analysis.hpp"
 #include "kondctl/why/graph/imposed_rules.hpp"
@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <fmt/format.h>
+#include <ranges>
 #include <utility>
 
 namespace konductor::kondctl {
@@ -43,30 +44,62 @@ std::string unblocking_event(const Graph& graph, const Link& waits, const std::v
   const std::int64_t lacking = missing_units(graph, waits);
   const auto enough =
       std::ranges::find_if(holders, [&](LinkId id) { return graph.links[id].claim().units >= lacking; });
-  if (enough == holders.end()) return fmt::format(", and the queue moves when holders have freed {} units", lacking);
-  if (graph.links[*enough].as<HoldLink>().is_until_ready) return ", and the queue moves when a holder is ready";
-  return ", and the queue moves when a holder ends";
+  if (enough == holders.end()) return fmt::format(". The queue moves when holders have freed {} units", lacking);
+  if (graph.links[*enough].as<HoldLink>().is_until_ready) return ". The queue moves when a holder is ready";
+  return ". The queue moves when a holder ends";
 }
 
-Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders, QueueAdvice advice,
-               bool is_healthy) {
+std::string name_holders(const Graph& graph, const std::vector<LinkId>& holders) {
+  return join_with_and({graph.label(graph.links[holders.front()].to)}, holders.size());
+}
+
+/// Returns ", and HOLDER has held it for AGE" about the oldest holder in the way that has not finished.
+std::string about_oldest_holder(const Graph& graph, const Link& waits, kube::WallTime now) {
+  std::vector<LinkId> holders = graph.next_links(waits);
+  std::erase_if(holders, [&graph](LinkId id) {
+    const Link& link = graph.links[id];
+    return !link.is<HoldLink>() || !link.since || graph.has_finished(link);
+  });
+  if (holders.empty()) return {};
+  const Link& oldest = graph.links[std::ranges::min(holders, {}, [&](LinkId id) { return graph.links[id].since; })];
+  const std::string age = age_of(oldest.since, now);
+  if (holders.size() == 1) return fmt::format(", and {} has held it for {}", graph.label(oldest.to), age);
+  return fmt::format(", and the oldest holder, {}, has held it for {}", graph.label(oldest.to), age);
+}
+
+std::string describe_use(const Graph& graph, const Link& waits) {
   const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
   const LinkClaim& claim = waits.claim();
-  const bool is_for_key = claim.blockers && !claim.blockers->empty() && !claim.key.empty();
-  std::string state;
-  if (primitive.capacity && primitive.used > *primitive.capacity) {
-    state = graph.subject(waits.to) + " is over its limit";
-  } else {
-    if (is_healthy) state = "nothing is broken: ";
-    state += graph.subject(waits.to) + " is in use";
-    if (is_for_key) state += " for " + claim.key;
-  }
-  Finding found{
-      {in_use_reason, state + unblocking_event(graph, waits, holders, advice.in_the_way) + about_unseen(graph, holders),
-       std::move(advice.fixes)},
-      {waits.to}};
+  const std::string subject = graph.subject(waits.to);
+  if (primitive.capacity && primitive.used > *primitive.capacity) return subject + " is over its limit";
+  if (claim.blockers && !claim.blockers->empty() && !claim.key.empty())
+    return fmt::format("{} is in use for {}", subject, claim.key);
+  if (primitive.capacity > 1)
+    return fmt::format("{} is in use ({} of {})", subject, primitive.used, *primitive.capacity);
+  return subject + " is in use";
+}
+
+/// `holders` are still working, and `finished` are not.
+Finding in_use(const Graph& graph, const Link& waits, const std::vector<LinkId>& holders,
+               const std::vector<LinkId>& finished, QueueAdvice advice, kube::WallTime now) {
+  std::string message = describe_use(graph, waits) + about_oldest_holder(graph, waits, now) +
+                        unblocking_event(graph, waits, holders, advice.in_the_way) + about_unseen(graph, holders);
+  if (!finished.empty())
+    message += fmt::format(". The work of {} has ended, but is still counted", name_holders(graph, finished));
+  Finding found{{in_use_reason, std::move(message), std::move(advice.fixes)}, {waits.to}};
   if (advice.in_the_way) found.nodes.push_back(graph.links[*advice.in_the_way].from);
   return found;
+}
+
+Cause held_by_finished_work(const Graph& graph, const std::vector<LinkId>& finished) {
+  const Link& held = graph.links[finished.front()];
+  const ObjectRef claim{kube::to_string(graph.nodes[held.from].kind()->claim_resource()), held.claim().object.ns,
+                        held.claim().object.name};
+  return {holder_finished_reason,
+          fmt::format("the work of {} has ended, but {} still counts it. Konductor frees a claim when it has recorded "
+                      "the outcome, and the last Pod has ended",
+                      name_holders(graph, finished), graph.subject(held.from)),
+          {hint("If that takes long, look at the claim", kubectl_command("describe", claim))}};
 }
 
 /// Explains a queue behind replicas, and drops the `fixes` that do not help there. No replica ends, so a higher
@@ -111,7 +144,7 @@ std::string as_clause(const std::string& text) {
   return text.starts_with("is ") || text.starts_with("has ") ? ", which " + text : after_colon(text);
 }
 
-Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime now) {
+Cause in_progress(const Graph& graph, LinkId id, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
   const std::string subject = graph.subject(link.to);
@@ -121,10 +154,7 @@ Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime
             fmt::format("the chain ends at {}, which kondctl why does not read", subject),
             {hint("The log of the Pod that waits says how it stands")}};
   std::vector<Fix> fixes = link.position() == 0 ? std::vector<Fix>{} : advise_on_queue(graph, id, {}, now).fixes;
-  if (auto ordered = hint_on_ordered_pods(graph, link)) {
-    fixes.push_back(std::move(*ordered));
-    is_healthy = false;
-  }
+  if (auto ordered = hint_on_ordered_pods(graph, link)) fixes.push_back(std::move(*ordered));
   if (node.is<WorkerNode>()) fixes.push_back(hint("If that takes too long", kubectl_command("describe", node.ref)));
   if (node.is<PrimitiveNode>() && !node.ref.name.empty())
     fixes.push_back(hint("Its status has more", status_command(node.ref)));
@@ -134,9 +164,7 @@ Cause in_progress(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime
   const bool awaits_run = link.is<DependencyLink>() && awaited.empty() && node.is<PrimitiveNode>();
   const std::string failed_run = awaits_run ? node.as<PrimitiveNode>().failed_run : std::string{};
   awaited.push_back(id);
-  std::string message;
-  if (is_healthy && failed_run.empty()) message = "nothing is broken, as far as kondctl can see: ";
-  message += fmt::format("{} waits for {}{}", graph.subject(link.from), subject, state);
+  std::string message = fmt::format("{} waits for {}{}", graph.subject(link.from), subject, state);
   message += failed_run.empty() ? about_unseen(graph, awaited) : ". " + failed_run;
   return {in_progress_reason, std::move(message), std::move(fixes)};
 }
@@ -149,10 +177,6 @@ std::vector<LinkId> working_holders(const Graph& graph, std::vector<LinkId> link
 
 }  // namespace
 
-bool are_seen_working(const Graph& graph, const std::vector<LinkId>& links) {
-  return std::ranges::none_of(links, [&graph](LinkId id) { return is_unseen(graph, graph.links[id]); });
-}
-
 bool waits_for_replicas(const Graph& graph, const Link& link) {
   const std::vector<LinkId> next = graph.next_links(link);
   const auto is_of_replica = [&graph](LinkId id) {
@@ -161,18 +185,23 @@ bool waits_for_replicas(const Graph& graph, const Link& link) {
   return std::ranges::all_of(next, is_of_replica) && !working_holders(graph, next).empty();
 }
 
-std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, bool is_healthy, kube::WallTime now) {
+std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, kube::WallTime now) {
   const Link& link = graph.links[id];
   const Node& node = graph.nodes[link.to];
+  if (node.is<PrimitiveNode>() && node.as<PrimitiveNode>().is_paused) return std::nullopt;
   const std::vector<LinkId> next = graph.next_links(link);
-  const std::vector<LinkId> holders = working_holders(graph, next);
+  std::vector<LinkId> holders = working_holders(graph, next);
   if (holders.empty() && !next.empty()) return std::nullopt;  // the chain goes on, and a later link explains it
   // The link waits for a holder's result, not for its capacity. Ending that holder would not help.
   const bool awaits_result = link.is<DependencyLink>() && node.is<PrimitiveNode>() && node.kind()->holders_report;
-  if (holders.empty() || awaits_result) return Finding{in_progress(graph, id, is_healthy, now), {link.to}};
+  if (holders.empty() || awaits_result) return Finding{in_progress(graph, id, now), {link.to}};
+  const auto has_finished = [&graph](LinkId held) { return graph.has_finished(graph.links[held]); };
+  const auto finished = holders | std::views::filter(has_finished) | std::ranges::to<std::vector>();
+  std::erase_if(holders, has_finished);
+  if (holders.empty()) return Finding{held_by_finished_work(graph, finished), {link.to}};
   QueueAdvice advice = advise_on_queue(graph, id, holders, now);
   if (!waits_for_replicas(graph, link) || advice.in_the_way)
-    return in_use(graph, link, holders, std::move(advice), is_healthy);
+    return in_use(graph, link, holders, finished, std::move(advice), now);
   return Finding{held_by_replicas(graph, graph.links[holders.front()], std::move(advice.fixes)), {link.to}};
 }
 

@@ -120,7 +120,10 @@ Fix priority_fix(const Graph& graph, const Link& link, const Forecast& forecast,
   } else if (outcome.ahead == 0) {
     when = "next";
   }
-  return safe_fix(fmt::format("To serve {} {}, raise its priority", graph.label(link.from), when), std::move(command));
+  Fix fix =
+      safe_fix(fmt::format("To serve {} {}, raise its priority", graph.label(link.from), when), std::move(command));
+  fix.edited = waiter.ref;
+  return fix;
 }
 
 /// Returns the fix with the lowest limit at which the claim is granted now, together with `priority` if that is set.
@@ -149,7 +152,9 @@ Fix end_of_waiter(const Graph& graph, const Link& waits) {
 Fix end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> holders,
                     const std::optional<Forecast>& forecast) {
   const std::int64_t lacking = missing_units(graph, link);
+  const bool has_all = holders.size() == graph.next_links(link).size();
   std::erase_if(holders, [&](LinkId id) { return graph.links[id].claim().units < lacking; });
+  const bool tries_all = has_all && holders.size() <= max_tried;
   std::ranges::stable_partition(holders, [&graph](LinkId id) { return graph.may_be_ended(graph.links[id].to); });
   holders.resize(std::min(holders.size(), max_tried));
   const bool is_behind_blocked_claim = lacking > 0 && link.position() > 1;  // then it is enough that the queue moves
@@ -160,7 +165,38 @@ Fix end_of_a_holder(const Graph& graph, const Link& link, std::vector<LinkId> ho
                                      (is_behind_blocked_claim || forecast->after({/*without=*/ended}).is_served));
     if (helps) return how_to_free(graph, graph.links[id]);
   }
-  return hint("It is not enough to end one holder. To see all", status_command(graph.nodes[link.to].ref));
+  return hint(tries_all ? "It is not enough to end one holder. To see all" : "To see all holders",
+              status_command(graph.nodes[link.to].ref));
+}
+
+/// Returns whether the primitive still lacks units when `ended` and its finished holders have left.
+bool stays_full(const Graph& graph, const FullPrimitive& full, std::optional<NodeId> ended) {
+  std::int64_t freed = 0;
+  for (const LinkId id : graph.open_links<HoldLink>(full.node)) {
+    const Link& held = graph.links[id];
+    if (held.to == ended || graph.has_finished(held)) freed += held.claim().units;
+  }
+  return freed < full.missing_units;
+}
+
+/// A workload releases this grant again if another primitive that it needs is full. So this removes the fixes that lose
+/// work or protection for nothing. Only the end of a holder that frees all those primitives helps.
+void consider_other_needs(const Graph& graph, const Link& link, std::vector<LinkId> holders,
+                          const std::optional<Forecast>& forecast, std::vector<Fix>& fixes) {
+  const auto* waiter = std::get_if<WorkerNode>(&graph.nodes[link.from].role);
+  if (waiter == nullptr) return;
+  const auto find_full = [&](std::optional<NodeId> ended) {
+    return std::ranges::find_if(waiter->also_full, [&](const auto& full) { return stays_full(graph, full, ended); });
+  };
+  const auto full = find_full(std::nullopt);
+  if (full == waiter->also_full.end()) return;
+  std::erase_if(fixes, [](const Fix& fix) { return fix.effect != Fix::Effect::changes; });
+  std::erase_if(holders, [&](LinkId id) { return find_full(graph.links[id].to) != waiter->also_full.end(); });
+  if (!holders.empty()) return fixes.push_back(end_of_a_holder(graph, link, std::move(holders), forecast));
+  fixes.push_back(
+      hint(fmt::format("It is not enough to make room here: {} also needs {}, which is full too. To see its holders",
+                       graph.label(link.from), graph.subject(full->node)),
+           status_command(graph.nodes[full->node].ref)));
 }
 
 }  // namespace
@@ -184,15 +220,7 @@ QueueAdvice advise_on_queue(const Graph& graph, LinkId id, const std::vector<Lin
   if (!advice.in_the_way && !holders.empty()) advice.fixes.push_back(end_of_a_holder(graph, link, holders, forecast));
   if (advice.in_the_way && forecast && forecast->after({/*without=*/{*advice.in_the_way}}).is_served)
     advice.fixes.push_back(end_of_waiter(graph, graph.links[*advice.in_the_way]));
-  const auto* waiter = std::get_if<WorkerNode>(&graph.nodes[link.from].role);
-  if (const auto full = waiter != nullptr ? waiter->also_full : std::nullopt) {  // it needs another full primitive
-    // The workload would release this grant again. So do not suggest losing work or protection for it.
-    std::erase_if(advice.fixes, [](const Fix& fix) { return fix.effect != Fix::Effect::changes; });
-    advice.fixes.push_back(
-        hint(fmt::format("It is not enough to make room here: {} also needs {}, which is full too. To see its holders",
-                         graph.label(link.from), graph.subject(*full)),
-             status_command(graph.nodes[*full].ref)));
-  }
+  consider_other_needs(graph, link, advice.in_the_way ? std::vector<LinkId>{} : holders, forecast, advice.fixes);
   std::ranges::stable_partition(advice.fixes, [](const Fix& fix) {
     return fix.effect == Fix::Effect::changes || fix.effect == Fix::Effect::owners_decision;
   });
@@ -203,8 +231,10 @@ std::int64_t missing_units(const Graph& graph, const Link& waits) {
   if (waits.position() == 0 || !waits.as<WaitLink>().is_only_queued) return 0;  // it may not wait for units
   const auto& primitive = graph.nodes[waits.to].as<PrimitiveNode>();
   if (!primitive.capacity) return 0;
-  return graph.links[primitive.queue.front()].claim().units + primitive.used -
-         std::max<std::int64_t>(*primitive.capacity, 0);
+  // A claim with a reason of its own, such as the limit of its key, does not block the claims behind it.
+  const auto first = std::ranges::find_if(
+      primitive.queue, [&graph](LinkId id) { return graph.links[id].as<WaitLink>().is_only_queued; });
+  return graph.links[*first].claim().units + primitive.used - std::max<std::int64_t>(*primitive.capacity, 0);
 }
 
 /// Suggests deleting a Job or Pod, not its claim, because it would keep working without the claim.
@@ -216,7 +246,7 @@ Fix how_to_free(const Graph& graph, const Link& held) {
   if (holder.ref.type == holder_type)
     return release_of(graph, held,
                       fmt::format("Only if the process {} is gone, release its claim", graph.label(held.to)));
-  if (holder.presence == Node::Presence::missing || holder.is_done)
+  if (holder.presence == Node::Presence::missing || graph.has_finished(held))
     return hint("Its claim ends when its last Pod has ended");
   return deletion_fix(holder.ref, "If the queue cannot wait, end a holder");
 }

@@ -98,7 +98,10 @@ std::vector<NodeId> Consequences::behind(const std::vector<NodeId>& causes) cons
 
 std::vector<NodeId> Consequences::workers_behind(const std::vector<NodeId>& causes) const {
   std::vector<NodeId> found = behind(causes);
-  std::erase_if(found, [this](NodeId id) { return !graph_.nodes[id].is<WorkerNode>(); });
+  std::erase_if(found, [this](NodeId id) {
+    const bool keeps_schedule = graph_.nodes[id].ref.type == cronjob_type && !graph_.waits(id);
+    return !graph_.nodes[id].is<WorkerNode>() || keeps_schedule;
+  });
   return found;
 }
 

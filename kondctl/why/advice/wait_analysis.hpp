@@ -20,13 +20,9 @@ namespace konductor::kondctl {
 [[nodiscard]] std::vector<Finding> throttled_holders(const Graph& graph, const std::vector<LinkId>& links,
                                                      kube::WallTime now);
 
-/// Returns whether each worker at the end of these links waits itself, or is seen to work.
-[[nodiscard]] bool are_seen_working(const Graph& graph, const std::vector<LinkId>& links);
-
 /// Explains what will end a wait or dependency link. Returns nothing if the chain continues through it, because no
-/// blocker is a working holder. The message says "nothing is broken" only with `is_healthy`.
-[[nodiscard]] std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, bool is_healthy,
-                                                         kube::WallTime now);
+/// blocker is a working holder. Returns nothing for a paused primitive too.
+[[nodiscard]] std::optional<Finding> explain_normal_wait(const Graph& graph, LinkId id, kube::WallTime now);
 
 /// Returns whether only replicas block the link, and at least one of them does not wait itself.
 [[nodiscard]] bool waits_for_replicas(const Graph& graph, const Link& link);

@@ -102,6 +102,8 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   explain_active_deadlines(graph, cluster);
   find_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);
+  report_failing_holders(graph, cluster);
+  if (workers == Workers::all) report_refused_work(graph, cluster);
   count_waiters(graph);
   // Stage 4: the deadlocks, which need all links, and then the remarks.
   add_deadlocks(graph, cluster);

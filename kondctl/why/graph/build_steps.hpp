@@ -17,6 +17,7 @@ NodeId add_owner_of(Graph& graph, const Snapshot& cluster, const ClaimRecord& re
 
 /// Takes the node of an existing primitive. Replaces the phase in its state by the usage that the plugin reports.
 [[nodiscard]] Node with_usage(const Snapshot& cluster, Node node, const Result<core::Facts>& facts);
+[[nodiscard]] std::optional<Cause> cause_of_pause(const Snapshot& cluster, const Node& primitive);
 /// Returns whether a primitive that opens for all, instead of granting, is open. `round`: 0 if the waiter names none.
 [[nodiscard]] bool is_open_for(const Snapshot& cluster, const Node& primitive, std::int64_t round);
 /// Returns whether the primitive is of a kind that closes, and work must take it for closed. That is also so if it does
@@ -76,6 +77,9 @@ void explain_active_deadlines(Graph& graph, const Snapshot& cluster);
 void find_work_that_must_finish(Graph& graph, const Snapshot& cluster);  // fills Graph::must_finish
 /// Sets Link::correction, and adds to the cause of each missing primitive the command that creates it.
 void advise_on_missing(Graph& graph);
+/// Reports the primitives whose last holders have all failed, and the pauses that another cause hides.
+void report_failing_holders(Graph& graph, const Snapshot& cluster);
+void report_refused_work(Graph& graph, const Snapshot& cluster);  // adds to Graph::notices
 /// Returns the rolling updates in which new Pods wait for what old Pods hold, while no old Pod ends before a new Pod is
 /// ready. If in doubt, it assumes that a rollout continues.
 [[nodiscard]] std::vector<Finding> find_stuck_rollouts(const Graph& graph, const Snapshot& cluster,
@@ -85,6 +89,6 @@ void mark_duplicates(Graph& graph, const Snapshot& cluster);
 /// Sets WorkerNode::rules of Pods and their owners, and gives them a remark that explains the rules.
 void add_rules(Graph& graph, const Snapshot& cluster);
 void remark_on_labelled_replicas(Graph& graph, const Snapshot& cluster);  // sets PrimitiveNode::remark
-void add_remarks(Graph& graph, const Snapshot& cluster);  // adds to WorkerNode::remarks of the workers that wait
+void add_remarks(Graph& graph, const Snapshot& cluster);  // about the workers that wait, and about holders
 
 }  // namespace konductor::kondctl

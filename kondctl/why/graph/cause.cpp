@@ -10,6 +10,17 @@ Fix deletion_fix(const ObjectRef& worker, std::string text) {
   return disruptive_fix(worker, std::move(text), kubectl_command("delete", worker));
 }
 
+Fix edit_fix(const ObjectRef& object, std::string text) {
+  Fix fix = safe_fix(std::move(text), kubectl_command("edit", object));
+  fix.edited = object;
+  return fix;
+}
+
+Fix log_hint(const ObjectRef& worker, std::string text) {
+  return hint(std::move(text), fmt::format("kubectl logs {}/{} -n {} --all-containers --tail=50", worker.type,
+                                           shell_quoted(worker.name), shell_quoted(worker.ns)));
+}
+
 std::string line_of(const Fix& fix) {
   return sentence_of(fix) + (fix.command.empty() ? "" : " " + fix.command);
 }

@@ -35,6 +35,7 @@ struct Fix {
   std::string text;                            // a sentence without its final colon or full stop
   std::string command = {};                    // for a shell; may be empty
   std::optional<ObjectRef> ended_worker = {};  // set with Effect::ends_work
+  std::optional<ObjectRef> edited = {};        // the object whose settings the fix changes, if it may be a workload
   bool operator==(const Fix&) const = default;
 };
 
@@ -52,6 +53,8 @@ struct Fix {
   return {Fix::Effect::ends_work, std::move(text), std::move(command), worker};
 }
 [[nodiscard]] Fix deletion_fix(const ObjectRef& worker, std::string text);
+[[nodiscard]] Fix edit_fix(const ObjectRef& object, std::string text);  // by `kubectl edit`
+[[nodiscard]] Fix log_hint(const ObjectRef& worker, std::string text);  // `worker` is a Pod or a batch/v1 Job
 
 /// Returns "TEXT: COMMAND", after "[ends work]" or "[owner's decision]" if the fix has that effect.
 [[nodiscard]] std::string line_of(const Fix& fix);

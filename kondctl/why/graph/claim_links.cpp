@@ -1,6 +1,7 @@
 // Turns claim objects into links: a HoldLink for each grant, and a WaitLink for each claim in a queue. A reserved claim
 // has units set aside for it until its owner is ready to start, so it counts as a holder.
 #include "core/decision/description.hpp"
+#include "core/model/pause.hpp"
 #include "core/model/reasons.hpp"
 #include "core/model/unknown_field.hpp"
 #include "kondctl/protocol/create/claim_codec.hpp"
@@ -54,14 +55,15 @@ std::vector<Fix> fixes_for_refusal(const Graph& graph, const Link& link, const s
   if (reason == core::cannot_decide) return {};
   const Node& waiter = graph.nodes[link.from];
   const Node& primitive = graph.nodes[link.to];
+  if (core::is_pause_reason(reason))
+    return {hint(fmt::format("Ask the owner of {} to end the pause", graph.subject(link.to)))};
   if (reason == core::not_available) {
     if (primitive.presence == Node::Presence::missing) return {};
     return {owners_decision(
         fmt::format("If the name is correct, add {} to spec.allowedNamespaces", kube::one_line(link.claim().object.ns)),
         graph.edit_command(link.to))};
   }
-  Fix less =
-      waiter.is_managed_workload() ? safe_fix("Ask for less", graph.edit_command(link.from)) : hint("Ask for less");
+  Fix less = waiter.is_managed_workload() ? graph.edit_fix(link.from, "Ask for less") : hint("Ask for less");
   if (link.claim().imposed)
     less = ask_owner_of(rules_of(link), "If the Pod's manifest does not ask for so much,", "to ask for less");
   return {std::move(less),
@@ -75,7 +77,8 @@ std::optional<Cause> cause_of_wait(const Graph& graph, const Link& link, const C
       reason == core::exceeds_limit || reason == core::not_available || reason == core::unknown_field;
   // The primitive's own cause says more, but the user may lack the permission to read the primitive.
   const bool shows_failure = reason == core::cannot_decide && !graph.nodes[link.to].cause;
-  if (view.has_status && !is_refusal && !shows_failure) return std::nullopt;
+  const bool shows_pause = core::is_pause_reason(reason) && graph.nodes[link.to].presence == Node::Presence::hidden;
+  if (view.has_status && !is_refusal && !shows_failure && !shows_pause) return std::nullopt;
   const std::string waiter = graph.label(link.from);
   const std::string awaited = graph.subject(link.to);
   if (!view.has_status)
@@ -131,6 +134,8 @@ void add_hold(Graph& graph, const Snapshot& cluster, NodeId primitive, const Cla
   if (claim.status.is_reserved) link.message = "reserved";
   if (claim.status.granted_time != 0) link.since = from_microseconds(claim.status.granted_time);
   if (claim.status.phase == core::Phase::revoking) link.message = "asked to leave";
+  link.as<HoldLink>().has_outcome = claim.awaits_record();
+  if (claim.awaits_record()) link.message = "has finished";
   graph.connect(std::move(link));
 }
 
@@ -174,6 +179,7 @@ void add_facts(Graph& graph, const Snapshot& cluster, NodeId id, const std::opti
     LinkClaim& blocked_claim = wait != nullptr ? wait->claim : link.as<HoldLink>().claim;
     auto& blocking = blocked_claim.blockers.emplace();
     for (const std::size_t index : blockers.behind) blocking.push_back(links[index]);
+    if (node.as<PrimitiveNode>().is_paused) continue;  // the plugin does not know that
     if (wait != nullptr && blockers.until != 0) wait->granted_at = from_microseconds(blockers.until);
     // A claim that only says "queued" may not have been updated since the spec changed.
     const bool is_queued = wait != nullptr && wait->is_only_queued;

@@ -121,7 +121,7 @@ void cause_from_missing_condition(Graph& graph, NodeId id, const json& object) {
   node.cause = Cause{core::not_found_reason,
                      fmt::format("{} waits for an object that does not exist{}", graph.subject(id),
                                  after_colon(text_at(*missing, "message"))),
-                     {safe_fix("If that is misspelled, correct it", graph.edit_command(id)),
+                     {graph.edit_fix(id, "If that is misspelled, correct it"),
                       hint("If the name is correct, create it. An object of another namespace must allow this one in "
                            "spec.allowedNamespaces")}};
 }

@@ -83,7 +83,18 @@ bool lacks_first_pod(const json& object, const jobs::Workload& job) {
          std::ranges::none_of(counts, [&object](const char* path) { return kube::integer_at(object, path) > 0; });
 }
 
+void read_back_off(const json& job, WorkloadFacts& facts) {
+  const auto count = [&job](const char* path) { return kube::integer_at(job, path).value_or(0); };
+  const bool needs_pod = facts.job.wants_pods && !facts.job.is_failing && !facts.job.deleting &&
+                         count("status.succeeded") < kube::integer_at(job, "spec.completions").value_or(1);
+  if (!needs_pod || !facts.job.manager.empty() || count("status.active") > 0 || count("status.terminating") > 0) return;
+  facts.failures_before_retry = count("status.failed");
+  if (kube::find_path(job, "spec.backoffLimitPerIndex") == nullptr)
+    facts.backoff_limit = kube::integer_at(job, "spec.backoffLimit");
+}
+
 void read_running_job(const json& job, WorkloadFacts& facts) {
+  read_back_off(job, facts);
   facts.has_ready_pod = kube::integer_at(job, "status.ready") > 0;
   // A running Job wants no Pods if its parallelism or its completions are 0. Only the first of these is a pause.
   facts.is_paused = !facts.job.wants_pods && kube::integer_at(job, "spec.completions") != 0;
@@ -198,6 +209,10 @@ DeploymentFacts read_deployment(const json& object) {
   return facts;
 }
 
+CronJobFacts read_cronjob(const json& object) {
+  return {text_at(object, "spec.schedule"), kube::boolean_at(object, "spec.suspend").value_or(false)};
+}
+
 RefusalFacts read_refusal(const json& event) {
   const ObjectRef workload{kube::in_lower_case(text_at(event, "involvedObject.kind")),
                            text_at(event, "involvedObject.namespace"), text_at(event, "involvedObject.name")};
@@ -246,6 +261,7 @@ std::optional<WorkloadFacts> read_workload(const json& object, const jobs::Workl
   WorkloadFacts facts{std::move(*job), std::move(needs), std::move(note), std::move(failure),
                       controller_of(object, catalogue)};
   const json* failed = kube::condition_of(object, "Failed");
+  if (failed != nullptr) facts.failed_at = time_at(*failed, "lastTransitionTime");
   facts.is_superseded =
       facts.note.reason == core::superseded || (failed != nullptr && text_at(*failed, "reason") == core::superseded);
   if (type.is_batch_job() && lacks_first_pod(object, facts.job))

@@ -63,6 +63,10 @@ struct WorkloadFacts {
   /// The Pod template of a batch/v1 Job has a scheduling gate of Konductor, or the label that becomes one.
   bool gates_its_pods = false;
   bool is_indexed = false;  // the names of its Pods contain their index
+  std::optional<kube::WallTime> failed_at = {};
+  /// The failed Pods of a running batch/v1 Job that has no other Pod and needs one; otherwise 0.
+  std::int64_t failures_before_retry = 0;
+  std::optional<std::int64_t> backoff_limit = {};  // only with `failures_before_retry`
 
   [[nodiscard]] bool has_exceeded_deadline() const { return job.finished && job.end_reason == "DeadlineExceeded"; }
 };
@@ -85,6 +89,11 @@ struct DeploymentFacts {
   std::optional<std::string> pod_refusal;  // why the API server refuses its Pods
 };
 
+struct CronJobFacts {
+  std::string schedule;
+  bool is_suspended = false;
+};
+
 /// Returns ObjectRef::type for a Kubernetes kind, such as "job". It appends the group if the name alone is ambiguous.
 [[nodiscard]] std::string type_name_of(const std::string& kind, const std::string& group, const Catalogue& catalogue);
 
@@ -98,6 +107,7 @@ struct DeploymentFacts {
 [[nodiscard]] std::vector<std::string> rules_in_gates(const jobs::Workload& pod);
 
 [[nodiscard]] DeploymentFacts read_deployment(const nlohmann::json& object);
+[[nodiscard]] CronJobFacts read_cronjob(const nlohmann::json& object);
 [[nodiscard]] RefusalFacts read_refusal(const nlohmann::json& event);
 
 // These return nothing for an object that cannot be parsed.

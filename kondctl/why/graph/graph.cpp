@@ -122,6 +122,18 @@ std::string Graph::edit_command(NodeId node) const {
   return kubectl_command("edit", nodes[origin_of(node)].resource());
 }
 
+Fix Graph::edit_fix(NodeId node, std::string text) const {
+  return kondctl::edit_fix(nodes[origin_of(node)].resource(), std::move(text));
+}
+
+bool Graph::has_finished(const Link& held) const {
+  const Node& holder = nodes[held.to];
+  // A workload that was deleted has links to its remaining Pods.
+  const bool is_gone = holder.presence == Node::Presence::missing && holder.links.empty();
+  return held.as<HoldLink>().has_outcome || is_gone ||
+         (holder.is<WorkerNode>() && holder.as<WorkerNode>().has_finished);
+}
+
 bool Graph::concerns_home(NodeId primitive) const {
   const Node& node = nodes[primitive];
   const auto is_home = [this](NodeId id) { return nodes[id].ref.ns == home; };
@@ -158,7 +170,7 @@ std::optional<std::string> builtin_type(const std::string& type_name) {
       {"statefulset", "sts"},
       {"daemonset", "ds"},
       {"replicaset", "rs"},
-      {"cronjob", "cj"},
+      {cronjob_type, "cj"},
   }};
   const std::string name = type_name.substr(0, type_name.find('.'));
   const std::string group = type_name.substr(name.size());  // with its dot; may have a version: ".v1.apps"

@@ -6,6 +6,7 @@
 #include "kondctl/why/graph/wording.hpp"
 
 #include <optional>
+#include <set>
 #include <unordered_map>
 
 namespace konductor::kondctl {
@@ -29,6 +30,12 @@ struct Finding {
   std::vector<NodeId> nodes;
 };
 
+/// A finding about a primitive that does not keep its queue from moving, so the waits are explained beside it.
+struct Notice {
+  Finding finding;                // its first node is the primitive
+  std::set<NodeId> workers = {};  // `why` shows it for these too, although no chain leads from them to the primitive
+};
+
 /// A claim that neither holds nor waits, for example because it has expired.
 struct IdleClaim {
   const core::KindDeclaration* kind = nullptr;
@@ -49,6 +56,7 @@ struct Graph {
   std::vector<Finding> stuck_rollouts;
   /// Pods that run outside of a limit: their claim has expired, or their label has no effect. They block no claim.
   std::vector<Finding> uncounted_work;
+  std::vector<Notice> notices;
   /// Workers that must not be ended, by id_of(), each with the primitive that awaits the outcome of the work.
   std::unordered_map<std::string, NodeId> must_finish;
   std::vector<std::string> hidden;  // why the graph may be incomplete: forbidden lists, and failing or missing plugins
@@ -87,6 +95,9 @@ struct Graph {
   /// Returns the node that the user edits to change this one: the workload that a primitive was made for, or itself.
   [[nodiscard]] NodeId origin_of(NodeId node) const;
   [[nodiscard]] std::string edit_command(NodeId node) const;
+  [[nodiscard]] Fix edit_fix(NodeId node, std::string text) const;  // a safe fix with edit_command()
+  /// Returns whether the work behind a HoldLink has ended, so that its claim only waits to be freed.
+  [[nodiscard]] bool has_finished(const Link& held) const;
   [[nodiscard]] bool waits(NodeId node) const { return nodes[node].since.has_value(); }  // itself, or a child of it
   /// Returns whether the primitive, one of its holders or one of its waiters is in the namespace `home`.
   [[nodiscard]] bool concerns_home(NodeId primitive) const;

@@ -109,6 +109,7 @@ std::optional<Inventory::Facts> Inventory::read(const Source& source, const View
     case Content::claims: return read_claim(*event.object, *source.kind, catalogue_);
     case Content::workloads: return read_workload(*event.object, *source.type, catalogue_);
     case Content::deployments: return read_deployment(*event.object);
+    case Content::cronjobs: return read_cronjob(*event.object);
     case Content::refusals:
     case Content::failed_requests:
     case Content::kubelet_errors:

@@ -21,8 +21,8 @@ namespace konductor::kondctl {
 /// source is one list-and-watch that keeps it up to date. It adds further sources when an object refers to them.
 class Inventory {
  public:
-  using Facts =
-      std::variant<Election, PrimitiveFacts, ClaimRecord, WorkloadFacts, DeploymentFacts, RefusalFacts, PodFacts>;
+  using Facts = std::variant<Election, PrimitiveFacts, ClaimRecord, WorkloadFacts, DeploymentFacts, CronJobFacts,
+                             RefusalFacts, PodFacts>;
   using Objects = std::map<kube::NamespacedName, std::shared_ptr<const Facts>>;  // graphs share the facts
 
   /// The objects of one source.

@@ -37,6 +37,7 @@ struct WaitLink {
 struct HoldLink {
   LinkClaim claim = {};
   bool is_of_replica = false;   // the Pod holds until its controller, such as a Deployment, ends it
+  bool has_outcome = false;     // the holder has reported how its work has ended
   bool is_until_ready = false;  // the Pod has left its scheduling gates, and holds until it is ready
 };
 

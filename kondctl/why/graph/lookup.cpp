@@ -48,7 +48,7 @@ void read_type(const std::string& type_name, const Catalogue& catalogue, ObjectQ
 Error no_such_type(const std::string& type_name, const Catalogue& catalogue) {
   if (const auto missing = catalogue.missing.find_message_about(type_name))
     return {Errc::bad_config, *missing + ". " + missing_plugin_advice};
-  std::vector<std::string> known_types = {pod_type, "deployment", "statefulset", "cronjob", holder_type};
+  std::vector<std::string> known_types = {pod_type, "deployment", "statefulset", cronjob_type, holder_type};
   for (const auto& type : catalogue.types) known_types.push_back(type.singular);
   for (const auto& kind : catalogue.kinds)
     known_types.insert(known_types.end(), {kind.display_name(), kind.claim.singular});
@@ -67,6 +67,7 @@ std::string type_listed_by(const Source& source) {
   if (source.content == Source::Content::claims) return source.kind->claim.singular;
   if (source.type != nullptr) return source.type->singular;
   if (source.content == Source::Content::pods) return pod_type;
+  if (source.content == Source::Content::cronjobs) return cronjob_type;
   return {};
 }
 
@@ -140,6 +141,41 @@ void add_refused_owner(Graph& graph, const ObjectRef& owner, const Inventory& in
                                 {how_to_admit_pods(owner, *refusal)}};
 }
 
+/// Returns the Jobs of a CronJob that have not finished, or else its newest Job.
+std::vector<NodeId> current_runs_of(const Graph& graph, const ObjectRef& cronjob, const Inventory& inventory) {
+  std::vector<NodeId> runs;
+  std::optional<std::pair<std::int64_t, NodeId>> newest;
+  inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const auto&, const auto& name, const auto& facts) {
+    if (!facts.owner || facts.owner->ref != cronjob) return;
+    const auto id = graph.find({facts.job.type->singular, name.ns, name.name});
+    if (!id) return;
+    if (!facts.job.finished) runs.push_back(*id);
+    if (!newest || facts.job.created >= newest->first) newest = {facts.job.created, *id};
+  });
+  if (runs.empty() && newest) runs.push_back(newest->second);
+  return runs;
+}
+
+/// The graph links a CronJob only to Jobs that wait, and lacks a CronJob without Jobs. This adds the rest.
+void add_cronjob(Graph& graph, const ObjectRef& ref, const Inventory& inventory) {
+  std::optional<CronJobFacts> stored;
+  inventory.each<CronJobFacts>(Source::Content::cronjobs, [&](const auto&, const auto& name, const auto& facts) {
+    if (name.ns == ref.ns && name.name == ref.name) stored = facts;
+  });
+  if (!stored && !graph.find(ref)) return;
+  const NodeId id = graph.add({WorkerNode{}, ref, id_of(ref)});
+  const std::vector<NodeId> runs = current_runs_of(graph, ref, inventory);
+  for (const NodeId run : runs)
+    if (!graph.link_between(id, run)) graph.connect({.from = id, .to = run, .type = ChildLink{}});
+  if (!stored) return;
+  Node& node = graph.nodes[id];
+  node.state = fmt::format("has the schedule {}{}", kube::quoted(stored->schedule), runs.empty() ? ", and no Job" : "");
+  if (stored->is_suspended)
+    node.cause = Cause{suspended_reason,
+                       graph.label(id) + " creates no Jobs, because its own spec has suspend: true",
+                       {edit_fix(ref, "If only its Jobs should wait, move that field to jobTemplate.spec")}};
+}
+
 /// `is_owner`: `ref` is a controller, such as a Deployment, which kondctl knows only from the owner references of Pods.
 Error not_found_error(const Graph& graph, const ObjectRef& ref, bool is_owner) {
   std::vector<std::string> names;
@@ -195,11 +231,13 @@ std::vector<Source> sources_for(const ObjectQuery& query, const Catalogue& catal
   auto sources = initial_sources(catalogue, ref.ns, operator_ns, PodDetail::whole);
   if (is_owner_of_pods(ref))
     sources.push_back(ref.type == deployment_type ? deployment_source(ref.ns) : refusal_source(ref.ns));
+  if (ref.type == cronjob_type) sources.push_back(cronjob_source(ref.ns));
   return sources;
 }
 
 Result<Subject> find_subject(Graph& graph, const ObjectQuery& query, const Inventory& inventory) {
   const ObjectRef& ref = query.ref;
+  if (ref.type == cronjob_type) add_cronjob(graph, ref, inventory);
   if (is_owner_of_pods(ref)) add_refused_owner(graph, ref, inventory);
   if (query.claim_of != nullptr) {
     if (const auto claim = find_claim(graph, query)) return *claim;

@@ -25,8 +25,9 @@ struct ObjectQuery {
 [[nodiscard]] std::vector<Source> sources_for(const ObjectQuery& query, const Catalogue& catalogue,
                                               const std::string& operator_ns);
 
-/// Finds the object in a graph that was built with Workers::all. Adds a node for an idle claim, or for a controller
-/// whose Pods are all refused. The error says whether the object does not exist, or the user may not list it.
+/// Finds the object in a graph that was built with Workers::all. Adds a node for an idle claim, for a CronJob, or for a
+/// controller whose Pods are all refused. The error says whether the object does not exist, or the user may not list
+/// it.
 [[nodiscard]] Result<Subject> find_subject(Graph& graph, const ObjectQuery& query, const Inventory& inventory);
 
 }  // namespace konductor::kondctl

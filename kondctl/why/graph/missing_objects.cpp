@@ -74,7 +74,7 @@ void advise_on_missing(Graph& graph) {
     const bool is_not_found_cause = missing.cause && missing.cause->reason == core::not_found_reason;
     if (link.is_met || !is_absent || !is_not_found_cause) continue;
     if (can_correct_name(graph, link.from))
-      link.correction = safe_fix("If that is misspelled, correct it", graph.edit_command(link.from));
+      link.correction = graph.edit_fix(link.from, "If that is misspelled, correct it");
     if (!missing.is<PrimitiveNode>() || done.contains(link.to)) continue;
     done.insert(link.to);
     missing.cause->fixes.push_back(creation_of(missing).value_or(hint("If the name is correct, create it")));

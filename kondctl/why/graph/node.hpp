@@ -13,21 +13,31 @@ namespace konductor::kondctl {
 
 inline constexpr const char* pod_type = "pod";
 inline constexpr const char* deployment_type = "deployment";
+inline constexpr const char* cronjob_type = "cronjob";
 inline constexpr const char* holder_type = "holder";  // a process outside of Pods
+
+/// A primitive that a workload will request later, and that has no capacity for it.
+struct FullPrimitive {
+  NodeId node = 0;
+  std::int64_t missing_units = 0;
+};
 
 /// A worker is anything that can hold a primitive or wait for one: a workload such as a Job, a Pod, or a process.
 struct WorkerNode {
   bool is_running = false;
-  bool is_managed = false;          // `konductor jobs` starts it or releases its claims; for a Pod, `konductor pods`
-  bool is_seen_working = false;     // one of its Pods runs, and nothing suggests that the Pod's work has ended
-  bool can_be_recreated = false;    // it has failed, and the user may delete it and create it again
-  bool is_duplicate = false;        // a gated Pod that waits exactly as a sibling does; chains show only the sibling
-  std::size_t duplicates = 0;       // how many Pods this one stands for in that way
-  std::string symptom;              // why it may not be working, as "it has no Pod"; may be empty
-  std::optional<NodeId> also_full;  // a primitive that it will request later, and that has no capacity for it
-  std::vector<Cause> remarks;       // about settings that may not do what the user expects
-  std::optional<Fix> timeout_fix;   // what a pending timeout can do about a Job that does not start
-  std::set<std::string> rules;      // because of which it, or one of its Pods, waits or holds
+  bool is_managed = false;        // `konductor jobs` starts it or releases its claims; for a Pod, `konductor pods`
+  bool is_seen_working = false;   // one of its Pods runs, and nothing suggests that the Pod's work has ended
+  bool can_be_recreated = false;  // it has failed, and the user may delete it and create it again
+  bool is_duplicate = false;      // a gated Pod that waits exactly as a sibling does; chains show only the sibling
+  std::size_t duplicates = 0;     // how many Pods this one stands for in that way
+  std::string symptom;            // why it may not be working, as "it has no Pod"; may be empty
+  bool has_finished = false;      // it has succeeded or failed
+  std::vector<FullPrimitive> also_full;
+  std::optional<ObjectRef> log;      // the Pod or Job that has its log; absent if no container is known to have run
+  std::optional<ObjectRef> cronjob;  // that has created it
+  std::vector<Cause> remarks;        // about settings that may not do what the user expects
+  std::optional<Fix> timeout_fix;    // what a pending timeout can do about a Job that does not start
+  std::set<std::string> rules;       // because of which it, or one of its Pods, waits or holds
 };
 
 struct PrimitiveNode {
@@ -36,6 +46,7 @@ struct PrimitiveNode {
   std::int64_t used = 0;                        // units in use
   std::optional<std::int64_t> capacity = {};    // in units; absent: no limit, or not known
   std::vector<LinkId> queue = {};               // the unmet WaitLinks that end here; those with a position come first
+  bool is_paused = false;                       // see core::Pause
   std::size_t positions = 0;                    // how many of them have a position
   std::size_t waiting = 0;                      // waiting claims; more than `queue` has if some are hidden
   std::optional<NodeId> made_for = {};          // the workload from whose annotation Konductor created the primitive

@@ -62,6 +62,13 @@ bool may_wait(const ActionOptions& options) {
   return options.action == Action::wait_for_phase || options.action == Action::evaluate || options.claim.wait;
 }
 
+kube::NamespacedName primitive_of(const Invocation& invocation, const json& pod) {
+  const ActionOptions& options = *invocation.if_action();
+  const std::string& default_ns =
+      invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
+  return {options.name_ns.value_or(default_ns), options.name};
+}
+
 /// `status` is the container's status. `invocation` must be an action.
 RunningClient client_of(const Invocation& invocation, const json& pod, const json& status) {
   const ActionOptions& options = *invocation.if_action();
@@ -70,9 +77,7 @@ RunningClient client_of(const Invocation& invocation, const json& pod, const jso
   client.since = time_at(status, "state.running.startedAt");
   if (!client.since) client.since = time_at(status, "lastState.terminated.startedAt");
   client.kind = options.kind;
-  const std::string& default_ns =
-      invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
-  client.primitive = {options.name_ns.value_or(default_ns), options.name};
+  client.primitive = primitive_of(invocation, pod);
   client.round = options.claim.round.value_or(0);
   // Without the name of a primitive, kondctl waits for the objects that its flags list. The flags are fields of a spec.
   if (options.name.empty())
@@ -90,12 +95,28 @@ Fix read_log_hint(const json& pod, const std::string& container) {
   return hint("Read its log", fmt::format("{} -c {}", kubectl_for_pod(pod, "logs"), shell_quoted(container)));
 }
 
+/// Returns null if the container runs, or has never run. One that waits for its restart has its exit in lastState.
+const json* last_exit_of(const json& status) {
+  const bool waits = kube::find_path(status, "state.waiting") != nullptr;
+  return kube::find_path(status, waits ? "lastState.terminated" : "state.terminated");
+}
+
+RequestedPrimitive request_of(const Invocation& invocation, const json& pod, const json& status) {
+  const ActionOptions& options = *invocation.if_action();
+  RequestedPrimitive request{options.kind, primitive_of(invocation, pod), std::nullopt};
+  const json* end = last_exit_of(status);
+  const auto refusal = static_cast<int>(options.claim.wait ? ExitCode::timed_out : ExitCode::not_available);
+  if (end == nullptr || kube::integer_at(*end, "exitCode") != refusal) return request;
+  request.refused_at = time_at(*end, "finishedAt");
+  request.exit_code = refusal;
+  request.is_repeated = kube::integer_at(status, "restartCount") > 0;
+  return request;
+}
+
 /// Returns a cause if a kondctl container has failed. With `runs_command` (`kondctl KIND run`), the exit code may come
 /// from the user's command. So it means "refused" only if the termination message says "forbidden".
 std::optional<Cause> failure_of_client(const json& pod, const json& status, bool runs_command) {
-  const json* end = kube::find_path(status, "state.terminated");
-  // A container that waits for its restart has its last exit in lastState.
-  if (kube::find_path(status, "state.waiting") != nullptr) end = kube::find_path(status, "lastState.terminated");
+  const json* end = last_exit_of(status);
   const std::int64_t code = end == nullptr ? 0 : kube::integer_at(*end, "exitCode").value_or(0);
   if (code == 0) return std::nullopt;
   const std::string& output = text_at(*end, "message");
@@ -259,6 +280,8 @@ void PodReader::read_container(const json& pod, const json& container, const jso
   if (const auto args = kondctl_arguments(container)) {
     const std::optional<Invocation>& parsed = invocation_of(*args);
     const bool runs_command = parsed && parsed->if_action()->action == Action::run;
+    if (runs_command || (parsed && parsed->if_action()->action == Action::acquire))
+      facts.requests.push_back(request_of(*parsed, pod, status));
     auto failure = failure_of_client(pod, status, runs_command);
     const bool is_restarted = failure && kube::find_path(status, "state.waiting") != nullptr;
     if (parsed && may_wait(*parsed->if_action()) && (is_restarted || is_running))
@@ -282,6 +305,8 @@ void PodReader::read_container(const json& pod, const json& container, const jso
   facts.problem = not_running(pod, {jobs::PendingCause::Kind::container, kube::one_line(reason),
                                     kube::one_line(text_at(status, "state.waiting.message"), max_message_bytes),
                                     kube::one_line(text_at(status, "name"))});
+  if (last_exit_of(status) != nullptr)  // it is in its back-off
+    facts.problem->fixes.insert(facts.problem->fixes.begin(), read_log_hint(pod, text_at(status, "name")));
 }
 
 /// Returns nothing if the arguments are invalid or are no action. The reference is valid until the next call.

@@ -27,6 +27,16 @@ struct RunningClient {
   bool operator==(const RunningClient&) const = default;
 };
 
+/// A primitive that a container requests with kondctl, whatever the container's state is.
+struct RequestedPrimitive {
+  const core::KindDeclaration* kind = nullptr;
+  kube::NamespacedName name;
+  std::optional<kube::WallTime> refused_at;  // set if the container's last exit code says that it got no grant
+  int exit_code = 0;                         // only with `refused_at`
+  bool is_repeated = false;                  // the container had been restarted before that exit
+  bool operator==(const RequestedPrimitive&) const = default;
+};
+
 /// A Pod whose scheduling gates `konductor pods` has removed.
 struct OpenedPod {
   kube::WallTime since{};          // when it removed them
@@ -46,6 +56,7 @@ struct PodFacts {
   std::string priority_class;
   bool is_terminating = false;
   std::vector<RunningClient> clients;
+  std::vector<RequestedPrimitive> requests;
   std::optional<Cause> script;      // an init container runs a script that starts kondctl
   std::optional<Cause> problem;     // its message lacks the Pod's name: "cannot be scheduled: ..."
   bool kondctl_has_failed = false;  // `problem` is the exit of a kondctl container

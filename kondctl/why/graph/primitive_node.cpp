@@ -4,6 +4,7 @@
 #include "core/model/wait_verdict.hpp"
 #include "core/observe/watch_quota.hpp"
 #include "kondctl/commands/command_tree.hpp"
+#include "kondctl/tables/present_pause.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kondctl/why/graph/reasons.hpp"
@@ -116,7 +117,10 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
     node.as<PrimitiveNode>().shown_phase = phase;
     node.state = phase.empty() ? "has no status yet" : phase;
     node.tone = phase_colour(object, kind);
+    auto pause = cause_of_pause(cluster, node);
+    node.as<PrimitiveNode>().is_paused = pause.has_value();
     node.cause = cause_in_status(cluster, node, object);
+    if (!node.cause) node.cause = std::move(pause);
     node.is_done = kind.mode != core::Mode::granted && is_open_for(cluster, node, /*round=*/0);
   } else if (const auto* others =
                  cluster.inventory.listing_of(Source::Content::primitives, kind.primitive_resource(), ref.ns)) {
@@ -133,6 +137,20 @@ Node primitive_node(const Snapshot& cluster, const KindDeclaration& kind, const 
 }
 
 }  // namespace
+
+std::optional<Cause> cause_of_pause(const Snapshot& cluster, const Node& node) {
+  const auto* facts = cluster.primitive_at(node);
+  const auto pause = facts != nullptr ? present_pause(*node.kind(), facts->primitive, cluster.now) : std::nullopt;
+  if (!pause) return std::nullopt;
+  Cause cause{pause->reason,
+              fmt::format("{} grants nothing, and is {}", subject_in(cluster.inventory.home(), node), pause->text)};
+  if (pause->resume_command.empty()) return cause;
+  if (cause.reason == core::paused_by_user)
+    cause.fixes = {owners_decision("If the pause is no longer needed, end it", pause->resume_command)};
+  else
+    cause.fixes = {safe_fix("When the cause is fixed, end the pause", pause->resume_command)};
+  return cause;
+}
 
 NodeId add_primitive(Graph& graph, const Snapshot& cluster, const KindDeclaration& kind,
                      const kube::NamespacedName& name) {

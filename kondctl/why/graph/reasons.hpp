@@ -4,9 +4,22 @@
 /// The comments that begin with a tag become docs/reference/reasons.md: see packaging/docs/reasons_page.py.
 namespace konductor::kondctl {
 
-/// Cause: Nothing is broken. Other workloads hold the primitive, or the awaited work has not finished.
+/// Cause: Other workloads hold the primitive, or the awaited work has not finished.
 inline constexpr const char* in_use_reason = "InUse";
 inline constexpr const char* in_progress_reason = "InProgress";
+
+/// Cause: The work of the holders has ended, and Konductor has not freed their claims yet.
+inline constexpr const char* holder_finished_reason = "HolderFinished";
+
+/// Cause: A Job keeps its claims while it waits to replace a Pod that has failed.
+inline constexpr const char* holder_back_off_reason = "HolderBackOff";
+
+/// Cause: Within the last hour, work has repeatedly ended without a grant, because it was denied, did not wait, or
+/// timed out.
+inline constexpr const char* refused_repeatedly_reason = "RefusedRepeatedly";
+
+/// Cause: This remark says that the [parallel Pods of a Job](docs/jobs.md#jobs-with-several-pods) share one unit.
+inline constexpr const char* shared_unit_reason = "PodsShareUnit";
 
 /// Cause: kondctl cannot see what a Pod waits for, for example because the Pod waits in a script. Read the Pod's log.
 inline constexpr const char* not_followed_reason = "NotFollowed";
@@ -71,8 +84,11 @@ inline constexpr const char* other_gate_reason = "OtherGate";
 
 /// Cause: This remark says that a gated Pod's wait counts against the `activeDeadlineSeconds` of its Job.
 ///
-/// This reason and the next three are only in WorkerNode::remarks.
+/// This reason and the next four are only in WorkerNode::remarks.
 inline constexpr const char* deadline_reason = "ActiveDeadline";
+
+/// Cause: This remark says that a waiting workload keeps its locks, because it has given them back three times.
+inline constexpr const char* keeps_locks_reason = "KeepsLocks";
 
 /// Cause: This remark says that a PriorityClass does not change the order of the queue. Use the annotation `priority`.
 inline constexpr const char* priority_class_reason = "PriorityClassIgnored";

@@ -1,3 +1,4 @@
+#include "jobs/claims/demand.hpp"
 #include "jobs/workloads/keys.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kube/values/text.hpp"
@@ -71,13 +72,74 @@ void remark_on_rollouts(Graph& graph, const Snapshot& cluster, NodeId primitive,
   }
 }
 
+void remark_on_shared_units(Graph& graph, const Snapshot& cluster, NodeId primitive) {
+  constexpr std::size_t max_named = 3;
+  if (graph.nodes[primitive].kind()->units_field.empty()) return;
+  Notice notice;
+  std::vector<std::string> named;
+  std::vector<Fix> fixes;
+  for (const LinkId id : graph.open_links<HoldLink>(primitive)) {
+    const Link& held = graph.links[id];
+    const Node& holder = graph.nodes[held.to];
+    const WorkloadFacts* facts = holder.is_running() ? cluster.workload_at(holder) : nullptr;
+    if (facts == nullptr || !facts->job.type->is_batch_job() || facts->job.pods < 2 || held.claim().units != 1)
+      continue;
+    notice.workers.insert(held.to);
+    if (named.size() < max_named) named.push_back(fmt::format("{} ({} Pods)", graph.label(held.to), facts->job.pods));
+    if (!fixes.empty()) continue;
+    const std::string text =
+        fmt::format("If each Pod needs its own unit, give the next Job the annotation {}{}: {}", jobs::prefix,
+                    graph.nodes[primitive].kind()->units_field, jobs::one_for_each_pod);
+    const auto& cronjob = holder.as<WorkerNode>().cronjob;
+    fixes = {cronjob ? edit_fix(*cronjob, fmt::format("{}, in the jobTemplate of {}", text, graph.label(*cronjob)))
+                     : hint(text)};
+  }
+  if (named.empty()) return;
+  notice.finding = {{shared_unit_reason,
+                     fmt::format("{} counts one unit for all parallel Pods of {}", graph.subject(primitive),
+                                 join_with_and(std::move(named), notice.workers.size())),
+                     std::move(fixes)},
+                    {primitive}};
+  graph.notices.push_back(std::move(notice));
+}
+
+/// See jobs::WaitQueues.
+bool may_insist(const WorkloadFacts& facts) {
+  if (jobs::times_given_back(facts.job) == 0) return false;
+  jobs::Requirements locks = facts.needs;
+  std::erase_if(locks.all, [](const jobs::Requirement& need) { return !need.is_held(); });
+  const auto demand = jobs::demand_of(facts.job, /*claims=*/{}, locks);
+  return demand && demand->is_starved;
+}
+
+void remark_on_kept_locks(Graph& graph, const Snapshot& cluster, NodeId primitive) {
+  for (const LinkId id : graph.open_links<HoldLink>(primitive)) {
+    const NodeId holder = graph.links[id].to;
+    const WorkloadFacts* facts = graph.waits(holder) ? cluster.workload_at(graph.nodes[holder]) : nullptr;
+    if (facts == nullptr || !facts->job.is_waiting() || graph.links[id].may_end || !may_insist(*facts)) continue;
+    const std::vector<LinkId> waits = graph.open_links<WaitLink>(holder);
+    if (waits.empty()) continue;
+    const NodeId awaited = graph.links[waits.front()].to;
+    graph.nodes[holder].as<WorkerNode>().remarks.push_back(
+        {keeps_locks_reason,
+         fmt::format("{} has not started, but keeps {} while it waits for {}. It has given its locks back three times, "
+                     "and might otherwise never get all of them at once",
+                     graph.label(holder), graph.subject(primitive), graph.subject(awaited)),
+         {hint("To see what it waits for", status_command(graph.nodes[awaited].ref))}});
+  }
+}
+
 }  // namespace
 
 void add_remarks(Graph& graph, const Snapshot& cluster) {
   for (NodeId id = 0; id < graph.nodes.size(); ++id) {
     const Node& node = graph.nodes[id];
     if (!node.is<PrimitiveNode>() || node.presence == Node::Presence::missing) continue;
-    if (node.kind()->mode == core::Mode::granted) remark_on_priority_classes(graph, cluster, id);
+    if (node.kind()->mode == core::Mode::granted) {
+      remark_on_priority_classes(graph, cluster, id);
+      remark_on_shared_units(graph, cluster, id);
+      remark_on_kept_locks(graph, cluster, id);
+    }
     if (const auto waiter = node.as<PrimitiveNode>().made_for) remark_on_rollouts(graph, cluster, id, *waiter);
   }
 }

@@ -31,6 +31,7 @@ struct Source {
     claims,
     workloads,
     deployments,      // read only if a Deployment has a gated Pod
+    cronjobs,         // read only if the user asks about one
     refusals,         // FailedCreate Events; read only if a Job has no Pod
     refused_starts,   // Events about refused starts; read only if a Job or a gated Pod waits
     failed_requests,  // Events about failed requests, as to an unreachable webhook; read with refused_starts
@@ -65,6 +66,9 @@ struct Source {
 }
 [[nodiscard]] inline Source deployment_source(const std::string& ns) {
   return {Source::Content::deployments, {"apps", "v1", "deployments"}, ns};
+}
+[[nodiscard]] inline Source cronjob_source(const std::string& ns) {
+  return {Source::Content::cronjobs, {"batch", "v1", "cronjobs"}, ns};
 }
 [[nodiscard]] inline Source refusal_source(const std::string& ns, Source::Content content = Source::Content::refusals) {
   return {content, {"", "v1", "events"}, ns};

@@ -149,6 +149,27 @@ std::string message_without_claim(const jobs::Requirement& need, bool is_closed)
   return need.kind->mode == Mode::granted && !is_closed ? "it has not asked yet" : "";
 }
 
+bool cannot_grant(const Node& primitive) {
+  return primitive.presence == Node::Presence::missing || primitive.as<PrimitiveNode>().is_paused;
+}
+
+Cause explain_missing_claim(const Graph& graph, NodeId id, const jobs::Workload& job, const jobs::Requirement& need) {
+  const Node& node = graph.nodes[id];
+  Cause cause{core::runs_without_claim_reason,
+              fmt::format("{} is running without a claim on {}, so the limit does not count it", graph.label(id),
+                          to_string(need)),
+              {hint("Read its Events", kubectl_command("describe", node.ref))}};
+  if (job.has_annotation(jobs::started_annotation) || job.is_managed_by_kueue()) return cause;
+  const std::string hold = fmt::format("{}: {}", job.type->hold.path, jobs::to_string(job.type->hold.value));
+  cause.message += fmt::format(". It got its label after it had started, or it has run without {}", hold);
+  if (const auto& cronjob = node.as<WorkerNode>().cronjob)
+    cause.fixes.push_back(edit_fix(
+        *cronjob, fmt::format("Check that the jobTemplate of {} has the label and {}", graph.label(*cronjob), hold)));
+  else
+    cause.fixes.push_back(hint(fmt::format("Create the next {} with the label and {}", job.type->kind, hold)));
+  return cause;
+}
+
 }  // namespace
 
 void record_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits& firsts) {
@@ -168,8 +189,9 @@ void note_if_full(Graph& graph, NodeId id, NodeId primitive, const jobs::Require
   auto* worker = std::get_if<WorkerNode>(&graph.nodes[id].role);
   if (worker == nullptr) return;
   const auto& later = graph.nodes[primitive].as<PrimitiveNode>();
-  const bool is_full = later.capacity && later.used + need.units > *later.capacity;
-  if (is_held_until_released(*need.kind) && is_full) worker->also_full = primitive;
+  if (!is_held_until_released(*need.kind) || !later.capacity) return;
+  const std::int64_t missing = later.used + need.units - *later.capacity;
+  if (missing > 0) worker->also_full.push_back({primitive, missing});
 }
 
 void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts, const FirstWaits& firsts) {
@@ -189,7 +211,8 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
     if (need.is_own()) graph.nodes[primitive].as<PrimitiveNode>().made_for = id;
     met.push_back(is_requirement_met(graph, cluster, id, primitive, need));
   }
-  // Requirements are acquired in order. Of the primitives that grant, only the next and missing ones get a link.
+  // Requirements are acquired in order. Of the primitives that grant, only the next, missing and paused ones get a
+  // link.
   const auto stages = jobs::stages_of(met, !graph.open_links<WaitLink>(id).empty());
   // While a primitive is closed, the workload waits for that, and requests nothing.
   const auto is_closed = [&](const auto& need) { return counts_as_closed(cluster, graph.nodes[need.second]); };
@@ -204,7 +227,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
       graph.links[*held].may_end |= is_any_closed || stages[i] == jobs::RequirementStage::out_of_order;
     } else if (is_next && follow_first(graph, id, facts, *need, firsts)) {
       continue;
-    } else if (!grants || is_next || graph.nodes[primitive].presence == Node::Presence::missing) {
+    } else if (!grants || is_next || cannot_grant(graph.nodes[primitive])) {
       Link link{id, primitive, WaitLink{.claim = {.units = need->units, .imposed = need->imposed}}, /*is_met=*/met[i]};
       link.since = waiting_since(job);
       link.message = message_without_claim(*need, is_closed(needs[i]));
@@ -258,10 +281,9 @@ void find_missing_claims(Graph& graph, const Snapshot& cluster, const WorkloadFa
     // A running workload is marked as managed only if add_claims() has found a claim for it.
     const bool has_some_claim = graph.nodes[id].is_managed();  // with a single requirement, it is for this one
     if (has_some_claim && primitive && (facts.needs.all.size() == 1 || graph.link_between(*primitive, id))) continue;
-    graph.nodes[id].cause = Cause{core::runs_without_claim_reason,
-                                  fmt::format("{} is running without a claim on {}, so the limit does not count it",
-                                              graph.label(id), to_string(need)),
-                                  {hint("Read its Events", kubectl_command("describe", graph.nodes[id].ref))}};
+    const Cause cause = explain_missing_claim(graph, id, job, need);
+    graph.nodes[id].cause = cause;
+    if (primitive) graph.notices.push_back({{cause, {*primitive, id}}});
   }
 }
 

@@ -72,6 +72,7 @@ void evaluate_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::
     if (!node.cause) node.cause = sidecar_cause(graph, cluster, id, pod);
     const auto symptom = find_symptom(*pod.facts);
     worker.is_seen_working = worker.is_seen_working || !symptom;
+    if (!worker.log && (pod.facts->phase == "Running" || pod.facts->runs_container)) worker.log = pod.ref;
     if (worker.symptom.empty() && symptom)
       worker.symptom = (node.ref == pod.ref ? "it " : graph.label(pod.ref) + " ") + *symptom;
   }
@@ -81,6 +82,9 @@ void evaluate_pods(Graph& graph, const Snapshot& cluster, NodeId id, const std::
   if (!sees_pods && workload != nullptr && workload->has_ready_pod) worker.is_seen_working = true;
   if (sees_pods && pods.empty() && node.is_running()) worker.symptom = "it has no Pod";
   if (worker.is_seen_working) worker.symptom.clear();
+  const bool is_job = workload != nullptr && workload->job.type->is_batch_job();
+  if (is_job && (worker.log || worker.is_seen_working)) worker.log = node.ref;
+  if (!sees_pods && node.ref.type == pod_type && node.is_running()) worker.log = node.ref;
 }
 
 bool awaits_first_container(const NamedPod& pod) {
@@ -126,6 +130,23 @@ void set_refusal_cause(Graph& graph, NodeId id, const WorkloadFacts& facts, cons
   node.cause = Cause{core::no_pod_reason,
                      fmt::format("{} has started, but has no Pod{}", graph.label(id), after_colon(refusal.message)),
                      {std::move(fix)}};
+}
+
+/// Kubernetes waits up to six minutes before it replaces a failed Pod, and the Job keeps its claims meanwhile.
+void find_holders_in_back_off(Graph& graph, const Snapshot& cluster) {
+  for (const Link& held : graph.links) {
+    Node& node = graph.nodes[held.to];
+    if (!held.is<HoldLink>() || node.cause || !node.is_running() || node.as<WorkerNode>().is_seen_working) continue;
+    const auto* facts = std::get_if<WorkloadFacts>(cluster.facts_of(node.ref));
+    if (facts == nullptr || facts->failures_before_retry <= 0) continue;
+    const std::int64_t failed = facts->failures_before_retry;
+    std::string message = fmt::format("{} is in its back-off: {} of its Pods {} failed, and no Pod runs",
+                                      graph.label(held.to), failed, failed == 1 ? "has" : "have");
+    if (facts->backoff_limit) message += fmt::format(". Its backoffLimit is {}", *facts->backoff_limit);
+    node.state = "is in its back-off";
+    node.cause =
+        Cause{holder_back_off_reason, std::move(message), {log_hint(node.ref, "Read the log of a failed Pod")}};
+  }
 }
 
 /// A Job with spec.managedBy may run its Pods in another cluster, so only the Job's status shows them.
@@ -180,6 +201,7 @@ void evaluate_progress(Graph& graph, const Snapshot& cluster) {
     if (workload != nullptr && std::ranges::all_of(pods[id], awaits_first_container))
       graph.nodes[id].as<WorkerNode>().timeout_fix = pending_timeout_fix(*workload, node.ref);
   }
+  find_holders_in_back_off(graph, cluster);
   evaluate_managed_by(graph, cluster);
 }
 

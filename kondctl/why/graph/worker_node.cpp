@@ -72,7 +72,7 @@ Cause explain_suspended_workload(const WorkloadFacts& facts, const ObjectRef& re
   if (const auto& event = facts.needs.event; event && !job.is_managed_by_kueue())
     return {jobs::invalid_request,
             fmt::format("{} cannot start{}", subject, after_colon(event->message)),
-            {safe_fix("Correct it", kubectl_command("edit", ref))}};
+            {edit_fix(ref, "Correct it")}};
   if (job.is_managed_by_kueue())
     return {suspended_reason,
             subject + " waits until Kueue admits it",
@@ -80,7 +80,7 @@ Cause explain_suspended_workload(const WorkloadFacts& facts, const ObjectRef& re
   if (job.has_annotation(jobs::stop_annotation)) return explain_stopped_worker(ref, subject);
   return {suspended_reason,
           subject + " is suspended, and no label makes it wait for Konductor",
-          {safe_fix("Add the label that is missing, or change " + job.type->hold.path, kubectl_command("edit", ref))}};
+          {edit_fix(ref, "Add the label that is missing, or change " + job.type->hold.path)}};
 }
 
 /// The API server forbids adding or renaming a scheduling gate, and changing the template of a Job that has started.
@@ -147,7 +147,7 @@ std::vector<Fix> fixes_for_failure(const WorkloadFacts& facts, const ObjectRef& 
   constexpr std::size_t max_stem_length = 57;  // with "-again" that is 63 characters, the most for a Job's name
   if (facts.is_superseded) return {hint("Do not create it again, unless it is to displace the newer work")};
   std::vector<Fix> fixes = {hint("Find out why", kubectl_command("describe", ref))};
-  if (!facts.owner || facts.owner->ref.type != "cronjob") return fixes;
+  if (!facts.owner || facts.owner->ref.type != cronjob_type) return fixes;
   const ObjectRef& owner = facts.owner->ref;
   const ObjectRef rerun{ref.type, ref.ns, ref.name.substr(0, max_stem_length) + "-again"};
   fixes.push_back(
@@ -160,6 +160,8 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   const jobs::Workload& job = facts.job;
   node.presence = Node::Presence::exists;
   node.is_done = job.succeeded;
+  node.as<WorkerNode>().has_finished = job.finished;
+  if (facts.owner && facts.owner->ref.type == cronjob_type) node.as<WorkerNode>().cronjob = facts.owner->ref;
   const auto with_state = [&node](const char* state, Colour tone) {
     node.state = state;
     node.tone = tone;
@@ -189,7 +191,7 @@ Node workload_node(Node node, const std::string& label, const WorkloadFacts& fac
   if (node.is_running() && facts.is_paused)
     node.cause = Cause{core::no_pod_reason,
                        label + " has started, but runs no Pod, because it has parallelism: 0",
-                       {safe_fix("To let it run, raise spec.parallelism", kubectl_command("edit", node.ref))}};
+                       {edit_fix(node.ref, "To let it run, raise spec.parallelism")}};
   if (node.is_running()) return with_state("is running", Colour::none);
   if (job.is_waiting() && !facts.needs.all.empty()) {
     node.as<WorkerNode>().is_managed = true;
@@ -217,6 +219,7 @@ Node gated_node(Node node, const std::string& label, const WorkloadFacts& facts,
 Node pod_node(Node node, const std::string& label, const PodFacts& facts, kube::WallTime now) {
   node.presence = Node::Presence::exists;
   node.is_done = facts.phase == "Succeeded";
+  node.as<WorkerNode>().has_finished = facts.has_ended();
   node.as<WorkerNode>().is_running = !facts.has_ended() && !facts.is_terminating && facts.phase != "Pending";
   node.state = state_of(facts);
   if (!facts.problem) return node;

@@ -103,7 +103,7 @@ class Frame {
     if (!state_.filter.empty()) lines.back() += ", filter " + kube::quoted(state_.filter);
     const std::vector<Finding> alerts = alerts_of(graph_, live_.known_until());
     for (std::size_t i = 0; i < std::min(alerts.size(), max_alerts); ++i)
-      lines.push_back(coloured(Colour::bad, "! " + alerts[i].cause.message));
+      lines.push_back(coloured(Colour::bad, "! " + line_of(alerts[i])));
     // Workloads with these causes are in no queue, so the tables would not show them.
     for (const char* reason : {jobs::invalid_request, jobs::start_refused, other_gate_reason}) {
       const auto has_reason = [reason](const Node& node) {

@@ -84,6 +84,9 @@ class ChainBuilder {
       const Link& link = graph_.links[next];
       line.children.push_back(
           expand(link.to, graph_.next_links(link), link.is<DependencyLink>() ? link.message : "", depth + 1));
+      const bool is_run_of_cronjob = graph_.nodes[id].ref.type == cronjob_type && graph_.nodes[link.to].is_running();
+      if (ChainLine& child = line.children.back(); is_run_of_cronjob && child.children.empty())
+        child.text += holdings_of(link.to);
       const std::size_t duplicates = duplicates_of(next);
       if (duplicates > 0)
         line.children.push_back(
@@ -312,7 +315,7 @@ ProblemReport problem_report(const Graph& graph, kube::WallTime now) {
 std::string as_text(const ProblemReport& report, const Graph& graph, bool colours) {
   const std::size_t causes = report.findings.size();
   const std::string scope = graph.home.empty() ? "all namespaces" : "namespace " + graph.home;
-  std::string verdict = "and kondctl sees no problem";
+  std::string verdict = "and kondctl has found no root cause";
   if (causes > 0) verdict = fmt::format("{} root cause{}", causes, causes == 1 ? "" : "s");
   const std::string head = fmt::format("{}: {} waiting, {}\n", scope, report.waiting, verdict);
   const std::string list = fmt::format("\nTo list all that waits: kondctl status --waiting {}\n",

@@ -62,7 +62,7 @@ def test_follows_the_chain_of_the_manual_to_its_end(scene):
     until_reason(scene, "report", "Waiting")
     shown(scene.world, scene.ns, "loaded", met="1/2")
 
-    answer = scene.why("job/report", "InUse").says("nothing is broken", "semaphore db")
+    answer = scene.why("job/report", "InUse").says("semaphore db is in use (2 of 2)", "kubectl logs job/backup")
     assert ageless(answer.text).splitlines()[:4] == [
         "job/report has waited AGE",
         "└─ gate loaded: 1 of 2 met",
@@ -74,8 +74,8 @@ def test_follows_the_chain_of_the_manual_to_its_end(scene):
         assert ageless(scene.kondctl("why", *words).stdout) == ageless(answer.text)
     assert not scene.why("job/backup", None).json["waits"]
     assert answer.effects == ["Changes", "OwnersDecision", "EndsWork"]
-    marks = [line.split()[0] for line in answer.text.splitlines()[-3:]]
-    assert marks == ["To", "[owner's", "[ends"], answer.text
+    marks = [line.split()[0] for line in answer.text.splitlines()[-4:]]
+    assert marks == ["To", "[owner's", "To", "[ends"], answer.text
     scene.cure(answer, "job/load")
     assert scene.waiting()["job/load"]["place"] == 1
     scene.type_in_shell(answer, answer.cures[1])
@@ -89,7 +89,7 @@ def test_answers_for_a_claim_and_a_primitive(scene):
     for target in (f"permit/{claim}", f"semaphore/{scene.ns}/db"):
         answer = scene.why(target, "InUse")
         assert "semaphore db: 1 of 1 in use, held by holder/ann" in answer.text
-    assert "broken" not in answer.says("cannot see whether holder/ann is working").text
+    answer.says("cannot see whether holder/ann is working")
     assert answer.effects == ["OwnersDecision", "EndsWork"], "it is first, so no priority helps"
     scene.cure(answer, "holder/bob")
     db.until(claim, "Granted")
@@ -167,7 +167,7 @@ def test_names_the_node_on_which_a_holder_does_not_end(scene):
 
 
 def test_explains_all_trouble_in_the_namespace(scene):
-    assert "no problem" in scene.why("", None).text
+    assert "no root cause" in scene.why("", None).text
     scene.primitive("off", permits=0)
     scene.holds(scene.q, scene.running_pod("works"))
     scene.create(job("paused", {LABEL: "off"}), follower("later", "job/paused"), restored(job("wrong", annotations={PREFIX + "permits": "two"})),

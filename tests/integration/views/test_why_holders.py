@@ -149,7 +149,7 @@ def test_never_offers_to_end_work_that_must_report_its_outcome(scene):
     scene.waits(scene.q, "beside")
     scene.waits(lock, "behind-its-pod")
     for waiter in ("same-key", "beside", "behind-its-pod"):
-        answer = scene.why(f"holder/{waiter}", "InUse").says("nothing is broken", "Do not end", "once schema")
+        answer = scene.why(f"holder/{waiter}", "InUse").says("Do not end", "once schema")
         assert "EndsWork" not in answer.effects and "delete" not in answer.text
 
 
@@ -158,8 +158,8 @@ def test_names_the_failed_job_whose_result_is_awaited(scene):
     scene.create(needing("migrate", "once/schema,key=v1"), follower("report", "once/schema=v1"))
     fail(scene, "migrate")
     failure(scene, "migrate")
-    wait_for("the Once is idle", lambda: "held by" not in scene.why("job/report", "InProgress").text)
-    assert "broken" not in scene.why("job/report", "InProgress").says("job/migrate has asked for it, and has failed").text
+    answer = scene.why("job/report", "HoldersFailing").says("once schema", "job/migrate", "v1", "kubectl logs job/migrate")
+    assert "job/migrate has asked for it, and has failed" in answer.text
 
 
 @pytest.mark.long
@@ -167,7 +167,7 @@ def test_names_a_holder_whose_image_is_missing(scene):
     scene.create(job("holder"))
     scene.pod("holder")
     in_line(scene, job("next"))
-    assert "broken" not in scene.why("job/next", "InUse").says("job/holder may not be working", "is pending").text
+    scene.why("job/next", "InUse").says("job/holder may not be working", "is pending")
     scene.runs("holder", phase="Pending", containerStatuses=[container("c", waiting={"reason": "ImagePullBackOff"})])
     scene.cure(scene.why("job/next", "PodNotRunning").says("ImagePullBackOff"))
 
@@ -192,7 +192,7 @@ def test_names_a_holder_whose_work_has_ended_beside_a_proxy(scene):
     scene.runs("holder", containerStatuses=[container("c", running={}), container("istio-proxy", running={})])
     scene.create(job("next"))
     until_reason(scene, "next", "Waiting")
-    scene.why("job/next", "InUse").says("nothing is broken")
+    scene.why("job/next", "InUse").says("job/holder has held it for")
     scene.runs("holder", containerStatuses=[container("c", terminated={"exitCode": 0}), container("istio-proxy", running={})])
     scene.cure(scene.why("job/next", "SidecarRunning").says("istio-proxy"))
 

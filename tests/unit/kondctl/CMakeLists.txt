@@ -78,11 +78,13 @@ target_compile_definitions(unit_kondctl PRIVATE RETRY_AFTER_CASES="${PROJECT_SOU
 konductor_test(NAME unit_kondctl_views
   SOURCES
     why/claim_list_test.cpp
+    why/failures_test.cpp
     why/fixes_test.cpp
     why/deadlock_test.cpp
     why/expired_holders_test.cpp
     why/gated_pods_test.cpp
     why/graph_world.cpp
+    why/holders_test.cpp
     why/imposed_test.cpp
     why/live_views_test.cpp
     why/run_with_test.cpp

@@ -54,7 +54,7 @@ TEST(ExpiredHolders, do_not_hide_why_others_wait) {
 TEST(ExpiredHolders, follow_from_claims_only_if_the_primitive_is_hidden) {
   GraphWorld world;
   outlive_ticket(world)["status"].erase("conditions");
-  EXPECT_THAT(world.why(""), HasSubstr("sees no problem"));
+  EXPECT_THAT(world.why(""), HasSubstr("has found no root cause"));
   world.forbid("widgets");
   EXPECT_THAT(world.why(""), AllOf(HasSubstr("pod team/slow is still running, but its ticket has expired"),
                                    HasSubstr("--lifetime pod")));

@@ -31,13 +31,13 @@ json& failed(json& job) {
   return job;
 }
 
-TEST(Cures, say_that_nothing_is_broken_only_of_a_holder_that_is_seen_to_work) {
+TEST(Cures, say_if_a_holder_is_not_seen_to_work) {
   struct Case {
     std::string policy, second, end;  // of the Pod; the name of its second container; how its first one has ended
     std::string reason, words;
   };
   const Case cases[] = {
-      {"Never", "istio-proxy", "", "InUse", "Nothing is broken"},
+      {"Never", "istio-proxy", "", "InUse", "when a holder ends.\n"},
       {"Never", "istio-proxy", R"({"exitCode": 0})", "SidecarRunning", "the sidecar istio-proxy is still running"},
       {"Never", "injected", R"({"exitCode": 1})", "SidecarRunning", "its container main has ended in pod/p"},
       {"Never", "injected", R"({"exitCode": 0, "finishedAt": "2024-01-15T10:29:55Z"})", "InUse", "may not be working"},
@@ -90,7 +90,7 @@ TEST(Cures, quote_why_a_holder_has_no_pod) {
   json& job = one_behind_a_job(world);
   job["status"]["startTime"] = "2024-01-15T10:29:58Z";
   job["spec"]["template"]["spec"]["serviceAccountName"] = "gone";
-  EXPECT_THAT(world.why("job/next"), AllOf(HasSubstr("may not be working: it has no Pod"), Not(HasSubstr("broken"))));
+  EXPECT_THAT(world.why("job/next"), AllOf(HasSubstr("may not be working: it has no Pod"), Not(HasSubstr("logs"))));
   world.refusal("other", "exceeded quota");
   EXPECT_THAT(world.reasons("job/next"), ElementsAre("InUse"));
   world.refusal("holder", "exceeded quota")["lastTimestamp"] = "2024-01-15T10:29:58Z";
@@ -117,7 +117,7 @@ TEST(Cures, for_a_namespace_put_first_what_stops_most) {
   GraphWorld world;
   one_behind_a_job(world);
   world.pod("p", "holder");
-  EXPECT_THAT(world.why(""), HasSubstr("namespace team: 1 waiting, and kondctl sees no problem\n"));
+  EXPECT_THAT(world.why(""), HasSubstr("namespace team: 1 waiting, and kondctl has found no root cause\n"));
   world.job("wrong", "gadget/x");
   for (const char* name : {"a", "b"}) world.job(name, "widget/gone");
   EXPECT_THAT(world.why(""), AllOf(HasSubstr("4 waiting, 2 root causes\n\nWidget gone does not exist"),

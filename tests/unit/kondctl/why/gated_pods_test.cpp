@@ -262,7 +262,7 @@ TEST(PriorityClass, is_named_unless_all_have_it_or_the_work_has_a_priority) {
   EXPECT_THAT(world.why("pod/urgent"),
               AllOf(HasSubstr("PriorityClass high, which does not order the queue of widget db"),
                     HasSubstr("the annotation sync.konductor.io/priority")));
-  EXPECT_THAT(world.why(""), HasSubstr("sees no problem"));
+  EXPECT_THAT(world.why(""), HasSubstr("has found no root cause"));
   EXPECT_THAT(world.reasons("job/load"), ElementsAre("InUse"));
   of_job["priorityClassName"] = "high";
   EXPECT_THAT(world.reasons("pod/urgent"), ElementsAre("InUse"));

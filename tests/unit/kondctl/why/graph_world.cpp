@@ -50,6 +50,10 @@ Result<core::Plan> look_at_jobs(const core::Observation& seen) {
 std::vector<core::KindDeclaration> deciding_kinds() {
   std::vector kinds = {widget_kind(), mobile_kind()};
   kinds[0].limits_starts = true;
+  kinds[0].counts_failures = true;
+  kinds[0].pauses = true;
+  kinds[0].commands.push_back({core::Action::pause, "halt", "Grant nothing", {}, {}});
+  kinds[0].commands.push_back({core::Action::resume, "proceed", "Grant again", {}, {}});
   kinds[0].scale = {"spec.size", "status.size"};
   kinds[0].decide = serve_in_order;
   kinds[0].facts.describe = count_tickets;
@@ -137,6 +141,12 @@ json& GraphWorld::deployment(const std::string& name, int replicas) {
   return object;
 }
 
+json& GraphWorld::cronjob(const std::string& name) {
+  json& object = add("cronjobs", name);
+  object["spec"]["schedule"] = "0 * * * *";
+  return object;
+}
+
 json& GraphWorld::refusal(const std::string& of_job, const std::string& message) {
   json& event = add("events", fmt::format("e{}", objects_.size()));
   event["involvedObject"]["uid"] = "uid-" + of_job;
@@ -152,6 +162,7 @@ json& GraphWorld::election(const std::string& name, const std::string& renewed) 
 
 Inventory GraphWorld::inventory() const {
   auto sources = initial_sources(catalogue(), "team", "system", PodDetail::whole);
+  sources.push_back(cronjob_source("team"));
   Inventory inventory(catalogue(), "team", sources);
   sources.insert(
       sources.end(),

@@ -25,6 +25,7 @@ class GraphWorld {
   nlohmann::json& pod(const std::string& name, const std::string& of_job = {});
   /// It has the default strategy, and its controller has begun to replace its Pods.
   nlohmann::json& deployment(const std::string& name, int replicas);
+  nlohmann::json& cronjob(const std::string& name);
   /// The Event that says why a Job has no Pod.
   nlohmann::json& refusal(const std::string& of_job, const std::string& message);
   nlohmann::json& election(const std::string& name, const std::string& renewed);

@@ -73,7 +73,7 @@ TEST(ImposedLimit, is_named_in_all_views) {
                                          HasSubstr("the rule backups gave it the scheduling gate imposed.sync"),
                                          HasSubstr("mutatingadmissionpolicy konductor-imposed-backups")));
   EXPECT_THAT(world.why("pod/first"), HasSubstr("pod/first holds widget db because of the rule backups"));
-  EXPECT_THAT(world.why(""), AllOf(HasSubstr("sees no problem"), HasSubstr("because of the rule backups")));
+  EXPECT_THAT(world.why(""), AllOf(HasSubstr("has found no root cause"), HasSubstr("because of the rule backups")));
 
   const Graph graph = world.graph();
   const json rules = json::array({"backups"});

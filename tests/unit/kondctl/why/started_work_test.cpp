@@ -71,7 +71,7 @@ TEST(PendingHolder, is_named_with_its_cause_and_the_pending_timeout) {
     EXPECT_THAT(world.why("job/stuck"), HasSubstr(words));
     for (const char* object : {"job/next", ""})
       EXPECT_THAT(world.why(object), AllOf(HasSubstr(words), HasSubstr("delete job stuck"), HasSubstr(timeout_command),
-                                           Not(HasSubstr("broken"))));
+                                           Not(HasSubstr("logs"))));
   }
 }
 
@@ -100,7 +100,7 @@ TEST(PendingHolder, is_not_a_job_in_a_slow_init_container) {
   add_stuck_job(world);
   json& pod = add_pending_pod(world, R"({"initContainerStatuses": [{"name": "i", "state": {"running": {}}}]})");
   pod["spec"]["initContainers"] = {{{"name", "i"}}};
-  EXPECT_THAT(world.why("job/next"), HasSubstr("Nothing is broken"));
+  EXPECT_THAT(world.why("job/next"), HasSubstr("when a holder ends.\n"));
 }
 
 TEST(PendingHolder, is_offered_no_pending_timeout_that_would_have_no_effect) {
@@ -255,7 +255,7 @@ TEST(ActiveDeadline, is_counted_down_while_the_pod_is_gated) {
   job["spec"].update({{"activeDeadlineSeconds", 1800}, {"template", json::object()}});
   for (const char* object : {"job/work", "pod/work-0"})
     EXPECT_THAT(world.why(object), HasSubstr("job/work has 18m left of its activeDeadlineSeconds of 30m"));
-  EXPECT_THAT(world.why(""), HasSubstr("sees no problem"));
+  EXPECT_THAT(world.why(""), HasSubstr("has found no root cause"));
 }
 
 TEST(ActiveDeadline, ran_out_in_the_queue_if_the_events_show_no_start) {

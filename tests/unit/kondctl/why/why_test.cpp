@@ -49,11 +49,13 @@ TEST(Why, follows_the_chain_to_its_end) {
             "   └─ job/load has waited 12m: place 2 of 2\n"
             "      └─ widget db: 2 of 2 in use, held by job/backup (4m) and pod/fix-7 (4m)\n"
             "\n"
-            "Nothing is broken: widget db is in use, and the queue moves when a holder ends.\n"
+            "Widget db is in use (2 of 2), and the oldest holder, job/backup, has held it for 4m. The queue moves when "
+            "a holder ends.\n"
             "  To serve job/load next, raise its priority: kubectl annotate job load -n team --overwrite "
             "sync.konductor.io/priority=1\n"
             "  [owner's decision] A higher limit protects less. To serve it now, also raise the limit to 3: "
             "kubectl scale widgets.sync.konductor.io db -n team --replicas=3\n"
+            "  To see what job/backup does: kubectl logs job/backup -n team --all-containers --tail=50\n"
             "  [ends work] If the queue cannot wait, end a holder: kubectl delete job backup -n team\n");
 }
 
