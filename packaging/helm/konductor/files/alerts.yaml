@@ -234,8 +234,39 @@ spec:
         description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
         runbook: docs/troubleshooting.md#a-claim-expired-while-its-pod-was-running
 
+    # Failures and pauses
+
+    # The operator reports this after three failures in a row, and for a Once after one failure.
+    - alert: KonductorHoldersFailing
+      # A retry that succeeds within a few minutes needs nobody. If the failures pause the object, the next alert replaces this one.
+      expr: |-
+        max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="HoldersFailing"}[1m]))
+        unless on (cluster, kind, namespace, name) konductor_object_blocked{cause="Paused"}
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: 'The last holders of {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} have all failed.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#holders-keep-failing
+    - alert: KonductorPausedAfterFailures
+      expr: max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="Paused", reason="PausedAfterFailures"}[1m]))
+      labels: {severity: warning}
+      annotations:
+        summary: '{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} has paused itself, because its last holders have failed. It grants nothing until somebody resumes it.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#a-semaphore-or-lease-is-paused
+    # The alert is a reminder, so send the severity `info` to a ticket or a chat, and not to a pager.
+    - alert: KonductorLongPause
+      expr: max by (cluster, kind, namespace, name) (max_over_time(konductor_object_blocked{cause="Paused", reason="PausedByUser"}[1m]))
+      for: 1d
+      labels: {severity: info}
+      annotations:
+        summary: 'A user paused {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }} more than a day ago, and it still grants nothing.'
+        description: 'kondctl why {{ toLower $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}'
+        runbook: docs/troubleshooting.md#a-semaphore-or-lease-is-paused
+
     # Long waits. These alerts do not begin while another one explains the wait. If they fire already, they go on until
-    # the wait ends, also if the object is deleted.
+    # the wait ends, also if the object is deleted. Holders that fail explain no wait, because the object still grants.
 
     # More than 90% of the capacity is in use, and either nothing was granted for five minutes or a claim has waited for 15 minutes.
     - alert: KonductorFull
@@ -253,10 +284,10 @@ spec:
           and max by (cluster, kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[5m])) < 900
         )
         unless on (cluster, kind, namespace, name) (
-          max_over_time(konductor_object_blocked[1m]) or ALERTS{alertname="KonductorLongWait", alertstate="firing"}
+          max_over_time(konductor_object_blocked{cause!="HoldersFailing"}[1m]) or ALERTS{alertname="KonductorLongWait", alertstate="firing"}
         )
         or max by (cluster, kind, namespace, name) (ALERTS{alertname="KonductorFull", alertstate="firing"})
-          and on (cluster, kind, namespace, name) max_over_time(konductor_object_blocked[1m])
+          and on (cluster, kind, namespace, name) max_over_time(konductor_object_blocked{cause!="HoldersFailing"}[1m])
           and on (cluster, kind, namespace, name) max_over_time(konductor_object_waiting[1m]) > 0
       for: 1h
       labels: {severity: warning}
@@ -266,13 +297,14 @@ spec:
         runbook: docs/troubleshooting.md#claims-wait-for-a-long-time
     # The threshold is one hour. To choose another time, change 3600 in the rule.
     - alert: KonductorLongWait
-      # The offset finds a KonductorFull that fires, or is about to.
+      # The offset finds a KonductorFull that fires, or is about to. After a pause, the queue gets an hour to catch up.
       expr: |-
         max by (cluster, kind, namespace, name) (max_over_time(konductor_object_oldest_wait_seconds[1m])) > 3600
         unless on (cluster, kind) konductor_kind_info{mode="observed"}
         unless on (cluster, kind, namespace, name) (
           (
-            max_over_time(konductor_object_blocked[1m])
+            max_over_time(konductor_object_blocked{cause!="HoldersFailing"}[1m])
+            or max_over_time(konductor_object_blocked{cause="Paused"}[1h])
             or max_over_time(konductor_jobs_blocked[1m])
             or max_over_time(konductor_pods_blocked[1m])
             or ALERTS{alertname="KonductorFull", alertstate="firing"}
