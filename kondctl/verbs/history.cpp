@@ -227,8 +227,7 @@ ExitCode history(const HistoryOptions& options, const GlobalOptions& global,
   // `problems` is an error if no log was usable. That error is printed now, so that it comes before the commands.
   const ExitCode code = problems ? ExitCode::done : report(console, problems.error());
   const bool has_unreadable_export = has_files && problems && !problems->empty();
-  const bool has_logs = has_files || (logs && !logs->empty());
-  if ((has_logs && !collector.has_lines()) || has_unreadable_export) print_export_commands(console);
+  if (!collector.has_lines() || has_unreadable_export) print_export_commands(console);
   if (!problems) return code;
   if (collector.is_too_large()) return report(console, too_many_rows(*query));
   HistoryReport result = std::move(collector).report(current.claims, std::move(*problems));
