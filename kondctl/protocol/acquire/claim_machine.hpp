@@ -60,9 +60,9 @@ struct ClaimOutcome {
     MonoTime start_by = MonoTime::max();  // no work may start after this time
     std::int64_t remainder = 0;           // reported units that were not counted
     bool outlasts_command = false;        // this process has not taken the grant, and releases it only if it is lost
+    bool takes_outcome = false;           // see core::reports_outcome_annotation
     std::optional<core::Schedule> schedule = {};
     std::string resource_version = {};  // of the claim, when the grant was seen
-    bool takes_outcome = false;         // see core::reports_outcome_annotation
   };
   std::optional<Grant> grant = std::nullopt;
   bool is_done_already = false;    // no grant, because somebody else has done the work

@@ -408,8 +408,8 @@ ClaimOutcome GrantWait::granted_until(MonoTime lost_at) const {
                    .watch = watch_.id(),
                    .given = claim.status.given,
                    .outlasts_command = claim_.found_holding && outlasts_command(view(), context_.request),
-                   .resource_version = claim.metadata.resource_version,
-                   .takes_outcome = claim.status.takes_outcome};
+                   .takes_outcome = claim.status.takes_outcome,
+                   .resource_version = claim.metadata.resource_version};
   return outcome;
 }
 
