@@ -213,6 +213,8 @@ void Reporter::publish_failure(const std::string& key, const PlanEvent& event, k
   const Workload& workload = *known->workload;
   if (!workload.type->is_batch_job() || !workload.manager.empty()) {
     publish(key, event, now);
+  } else if (!workload.suspended) {
+    publish(key, {event.warning, event.reason, fmt::format("the Job is being stopped: {}", event.message)}, now);
   } else if (workloads_[key].published.insert(hash_of(event)).second) {
     log_.push_back({event.warning, fmt::format("{} {}: {}", workload.type->singular, to_string(workload.name),
                                                kube::one_line(event.message))});

@@ -34,7 +34,8 @@ class Reporter {
   /// Publishes an Event, unless it was published before or exceeds a rate limit. Returns whether it did.
   bool publish(const std::string& key, const core::PlanEvent& event, kube::Now now, const std::string& progress = {});
   /// Like publish(), for the reason with which the workload is failed. Kubernetes' Job controller publishes that reason
-  /// and message itself, so its Jobs get only the line in the log.
+  /// and message itself once the Job has no Pods. So a suspended Job gets only the line in the log, and a running Job
+  /// gets an Event that announces the failure.
   void publish_failure(const std::string& key, const core::PlanEvent& event, kube::Now now);
   /// Writes the reason into the waiting_annotation, or removes that without a reason. Returns whether it sent a patch.
   bool annotate(const Workload& workload, const std::optional<core::PlanEvent>& reason, kube::Now now);

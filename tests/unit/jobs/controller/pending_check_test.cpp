@@ -94,7 +94,7 @@ TEST(PendingJob, fails_at_its_timeout_and_keeps_its_claim_until_its_pods_are_gon
   EXPECT_EQ(bench.job_object["status"]["conditions"][0]["type"], "FailureTarget");
   EXPECT_EQ(bench.job_object["status"]["conditions"][0]["reason"], "PendingTimedOut");
   EXPECT_THAT(bench.job_object["status"]["conditions"][0]["message"].dump(), HasSubstr("ImagePullBackOff"));
-  EXPECT_THAT(bench.events, IsEmpty()) << "the Job controller publishes the condition";
+  EXPECT_THAT(bench.events, ElementsAre(StartsWith("Warning PendingTimedOut: the Job is being stopped: ")));
 
   bench.job(patched(bench.job_object, R"({"status": {"conditions": [{"type": "Failed", "status": "True"}]}})", 600));
   EXPECT_THAT(bench.run_for(3s), testing::Each(list));
