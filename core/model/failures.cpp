@@ -96,8 +96,11 @@ std::string describe_failures(const Failures& failures, const KindDeclaration& k
     names.push_back(kube::one_line(one.holder.empty() ? one.claim : one.holder));
     if (!one.identity.empty()) names.back() += fmt::format(" ({} {})", kind.identity_field, kube::quoted(one.identity));
   }
-  if (failures.count == 1) return fmt::format("the last holder has failed: {}", fmt::join(names, ", "));
-  return fmt::format("the last {} holders have failed{}: {}", failures.count,
+  // During a pause they need not be the last holders, because a success does not reset the count.
+  const bool are_last = !failures.paused_since;
+  if (failures.count == 1)
+    return fmt::format("{} holder has failed: {}", are_last ? "the last" : "a", fmt::join(names, ", "));
+  return fmt::format("{}{} holders have failed{}: {}", are_last ? "the last " : "", failures.count,
                      std::cmp_less(names.size(), failures.count) ? ", among them" : "", fmt::join(names, ", "));
 }
 

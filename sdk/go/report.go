@@ -67,7 +67,7 @@ func (h *Held) report(outcome string) error {
 		return err
 	}
 	c.mayExist = false
-	klog.FromContext(ctx).Error(err, "The outcome is not recorded yet. Keep the claim: the operator records it from there", "claim", c.name)
+	klog.FromContext(ctx).Error(err, "The outcome is not recorded yet; the operator will record it from the claim", "claim", c.name)
 	return nil
 }
 

@@ -340,8 +340,8 @@ std::string HoldMachine::describe_failed_release(const std::string& problem) con
   // In this case the outcome is recorded and the claim has ended, and only the DELETE has failed.
   if (release_.is_reported && release_.outcome.empty()) return {};  // the operator deletes claims that have ended
   if (release_.is_reported)
-    return fmt::format("the outcome is not recorded yet ({}). Keep the claim {}: the operator records it from there",
-                       problem, claim);
+    return fmt::format("the outcome is not recorded yet ({}); the operator will record it from the claim {}", problem,
+                       claim);
   if (release_.outcome == core::work_succeeded)
     return fmt::format(
         "the command has succeeded, but that could not be written on the claim {} ({}): the next "

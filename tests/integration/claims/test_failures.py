@@ -38,7 +38,7 @@ def test_commands_that_fail_in_a_row_pause_the_queue(world, ns, operator, kind):
         cancelled.process.wait(30)
     queue.kondctl("run", "--holder", "missing", "--", "/no/such/program", expect=127)
     assert "because 3 holders in a row have failed" in queue.kondctl("run", "--", "true", expect=3).stderr
-    assert condition(queue, "HoldersFailing")["message"] == "the last 3 holders have failed: exit-1, exit-7, missing"
+    assert condition(queue, "HoldersFailing")["message"] == "3 holders have failed: exit-1, exit-7, missing"
     queue.shows(notReady="Paused")
     queue.kondctl("resume")
     queue.kondctl("run", "--", "true")

@@ -320,7 +320,7 @@ def test_shows_a_pause_and_failing_holders(scene, page, served):
     page.shows("tbody tr", "holder/bob", "paused", "ago)")
     page.click("semaphore/q")
     page.shows("#view .notice", "kondctl semaphore resume q")
-    page.shows("#view .notice", "the last holder has failed", "ann")
+    page.shows("#view .notice", "a holder has failed", "ann")
     scene.kondctl("semaphore", "resume", "q")
     page.lists("#view > .notice")
 
