@@ -48,8 +48,8 @@ class Channel:
         command, servers = self._command, _servers()
         words = (*find_program(), *command.flag_words(_OF_CLUSTER))
         surroundings = _surroundings(command.flags.get("kubeconfig"))
-        request = _request(command, command.reports_outcome and takes_outcomes(words[0]))
-        with _lock():
+        with _lock():  # so that only one thread asks for the version, too
+            request = _request(command, command.reports_outcome and takes_outcomes(words[0]))
             while True:
                 known, server = servers.get(words, (None, None))
                 if server is None or known != surroundings:
