@@ -6,6 +6,7 @@
 #include "kondctl/commands/retry_after.hpp"
 
 #include <algorithm>
+#include <array>
 #include <fmt/format.h>
 
 namespace konductor::kondctl {
@@ -62,8 +63,8 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
                   "Give up after this time, with exit code 124. With --wait, the pause stays in place");
   }
   if (leaf.action == Action::join) add_join_flags(app, *leaf.kind);
-  const bool waits = leaf.action == Action::wait_for_phase || leaf.action == Action::evaluate;
-  if (waits) add_host_flag(app, "timeout", "DURATION", timeout_help);
+  if (std::ranges::contains(std::array{Action::wait_for_phase, Action::evaluate}, leaf.action))
+    add_host_flag(app, "timeout", "DURATION", timeout_help);
   if (may_become_command(leaf.action))
     app.footer(
         "With -- COMMAND [ARGUMENT...] at the end, kondctl becomes that command if all has gone well.\nIt exits at "

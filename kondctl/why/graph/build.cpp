@@ -51,11 +51,7 @@ void add_deadlocks(Graph& graph, const Snapshot& cluster) {
     for (const NodeId id : rollout.nodes) graph.nodes[id].is_deadlocked = true;
 }
 
-}  // namespace
-
-Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime now) {
-  const Snapshot cluster{inventory, now};
-  Graph graph;  // Stage 1: the leaders and gaps, and then the primitives and their claims.
+void add_leaders_and_gaps(Graph& graph, const Inventory& inventory) {
   graph.home = inventory.home();
   graph.operator_leader = inventory.leadership(core::lock_name);
   graph.jobs_leader = inventory.leadership(core::jobs_lock_name);
@@ -64,6 +60,14 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   for (std::string& sentence : inventory.catalogue().missing.sentences()) graph.hidden.push_back(std::move(sentence));
   for (const auto& [source, listing] : inventory.listings())
     if (source.content == Source::Content::election) graph.operator_ns = source.ns;
+}
+
+}  // namespace
+
+Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime now) {
+  const Snapshot cluster{inventory, now};
+  Graph graph;  // Stage 1: the leaders and gaps, and then the primitives and their claims.
+  add_leaders_and_gaps(graph, inventory);
   inventory.each<PrimitiveFacts>(Source::Content::primitives, [&](const Source& source, const auto& name, const auto&) {
     add_primitive(graph, cluster, *source.kind, name);
   });
