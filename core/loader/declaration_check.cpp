@@ -309,6 +309,16 @@ Result<void> check_group(const std::string& group) {
   return {};
 }
 
+Result<void> check_given_word(const std::string& word) {
+  if (word.empty()) return {};
+  if (!std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; }))
+    return std::unexpected(
+        bad_declaration(fmt::format("given_word: \"{}\" is not a word of lower-case letters", word)));
+  if (is_set_for_every_grant(word) || is_reserved_key(word))
+    return std::unexpected(bad_declaration(fmt::format("given_word: \"{}\" is reserved by the host", word)));
+  return {};
+}
+
 Result<void> check_grants(const KindDeclaration& kind) {
   constexpr std::int64_t second = 1'000'000;
   const bool uses_grant_features = !kind.identity_field.empty() || !kind.given_word.empty() || kind.use_within != 0 ||
@@ -333,14 +343,7 @@ Result<void> check_grants(const KindDeclaration& kind) {
   if (kind.orders_work && (kind.identity_field.empty() || kind.consumes()))
     return std::unexpected(
         bad_declaration("traits: KONDUCTOR_ORDERS_WORK needs an identity_field, and grants that are held"));
-  const auto& word = kind.given_word;
-  if (word.empty()) return {};
-  if (!std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; }))
-    return std::unexpected(
-        bad_declaration(fmt::format("given_word: \"{}\" is not a word of lower-case letters", word)));
-  if (is_set_for_every_grant(word) || is_reserved_key(word))
-    return std::unexpected(bad_declaration(fmt::format("given_word: \"{}\" is reserved by the host", word)));
-  return {};
+  return check_given_word(kind.given_word);
 }
 
 std::vector<const Names*> resources(const KindDeclaration& kind) {
