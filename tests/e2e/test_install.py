@@ -1,5 +1,6 @@
 """Each documented way to install gives a new cluster an operator that runs the README's Job, also where every Pod must be restricted."""
 import contextlib
+import json
 from collections.abc import Iterator
 
 import pytest
@@ -47,6 +48,10 @@ def test_the_documented_helm_commands_install_test_upgrade_and_uninstall(world: 
             user.types(install.replace("--wait", "--wait --timeout=30s"))
             user.runs_the_first_job()
             assert "Succeeded" in user.types(test)
-            user.types(*upgrade)
+            old_pods = " ".join(user.types(f"kubectl -n {SYSTEM} get pods --field-selector status.phase=Running -o name").split())
+            user.types(upgrade[0], f"{upgrade[1]} --set podAnnotations.replaced=once --wait")
+            user.types(f"kubectl -n {SYSTEM} wait --for=delete {old_pods} --timeout=90s")
+            history = json.loads(user.types("kondctl history semaphore/api-quota -o json"))
+            assert len(history["holds"]) == 6 and not history["coverage"]["gaps"], history
             user.types(*uninstall)
             assert user.types("kubectl get semaphore api-quota -o name") and not user.types(f"kubectl -n {SYSTEM} get deployments -o name")
