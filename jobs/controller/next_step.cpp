@@ -43,8 +43,10 @@ const char* outcome_for(const ManagedClaim& claim, const Workload* workload) {
   return core::outcome_to_report(*claim.kind, claim.claim.status.takes_outcome, result_of(claim, workload));
 }
 
-/// The operator reads the result of a Pod that has ended, and then ends the claim. A deletion would lose that result.
-bool awaits_result_of_pod(const ManagedClaim& claim, const Workload* workload) {
+/// The operator reads a reported outcome, or the result of a Pod that has ended, and then ends the claim. A deletion
+/// would lose that result.
+bool is_left_to_operator(const ManagedClaim& claim, const Workload* workload) {
+  if (claim.claim.awaits_record()) return true;
   return claim.type->is_pod() && claim.kind->counts_failures && claim.claim.status.phase == core::Phase::granted &&
          (workload == nullptr || workload->finished);
 }
@@ -70,7 +72,7 @@ Step next_step(const Workload* workload, const Claims& claims, const Requirement
   // The workload is over or suspended. First release the claims of its last run.
   const Workload* last_state = workload == nullptr ? context.deleted : workload;
   for (const auto& claim : claims) {
-    if (claim.claim.awaits_record() || awaits_result_of_pod(claim, workload)) continue;
+    if (is_left_to_operator(claim, workload)) continue;
     // A waiting workload keeps the claims with which it waits for its next run.
     if (!is_over && !was_started_with(*workload, claim)) continue;
     // The claim may be for the next run, which this view does not show yet. drop_claim() is safe in that case too.
