@@ -62,23 +62,20 @@ void ClaimReconciler::reconcile(Entry& entry, core::KnownClaim& known, kube::Now
   const auto ttl = ends_by_time ? std::optional(term.ttl) : std::nullopt;
   const auto pod = ends_with_pod ? notes.pod : core::PodState::none;
   const auto due = core::upkeep(claim, notes.seen, ttl, pod, use_.settings.keep_terminal, now.mono);
-  const bool has_worked_in_pod =
-      due.end && due.end->reason == core::pod_ended && claim.status.phase == core::Phase::granted;
-  if (use_.kind.counts_failures && has_worked_in_pod && notes.result.pod == PodResult::not_needed) {
-    notes.result.pod = PodResult::awaited;
-    use_.recorder.await_result(claim.metadata.uid);
-  }
+  if (due.end) await_result_of_pod(known, *due.end);
   if (notes.result.pod == PodResult::awaited && !take_result_of_pod(entry, known, now)) return;
   notes.over = due.end.has_value();
   // The next decision must look at a waiting claim that is over, even before its end is written.
   if (notes.over && claim.status.phase == core::Phase::pending) use_.claims.open(known);
   if (due.due) entry.due.add(known, *due.due);
   if (due.end) return end(entry, known, *due.end, now);
-  if (core::holds(claim.status.phase) && term.lifetime == core::ClaimLifetime::pod)
-    use_.checker.check_liveness(entry, known, now);
-  if (core::holds(claim.status.phase) && term.lifetime == core::ClaimLifetime::until_released)
-    use_.checker.check_controller(entry, known, now);
+  if (core::holds(claim.status.phase)) check_holder(entry, known, term.lifetime, now);
   if (due.remove && use_.expired.try_release_record(claim)) use_.writer.remove(entry, known, now);
+}
+
+void ClaimReconciler::check_holder(Entry& entry, core::KnownClaim& known, core::ClaimLifetime lifetime, kube::Now now) {
+  if (lifetime == core::ClaimLifetime::pod) use_.checker.check_liveness(entry, known, now);
+  if (lifetime == core::ClaimLifetime::until_released) use_.checker.check_controller(entry, known, now);
 }
 
 /// The holder has set spec.outcome. If the plugin records that outcome, the policy ends the claim.
@@ -90,6 +87,13 @@ void ClaimReconciler::take_report(Entry& entry, core::KnownClaim& known, kube::N
   const bool awaits_count = result == WorkResult::failed && !known.notes.result.is_counted && entry.is_live();
   if (awaits_count) return use_.failures.note_failure(entry, claim, claim.metadata.rv);
   if (use_.kind.host_takes_outcomes()) use_.writer.remove(entry, known, now);
+}
+
+void ClaimReconciler::await_result_of_pod(core::KnownClaim& known, const core::PhaseChange& ending) {
+  const bool has_worked_in_pod = ending.reason == core::pod_ended && known.claim.status.phase == core::Phase::granted;
+  if (!use_.kind.counts_failures || !has_worked_in_pod || known.notes.result.pod != PodResult::not_needed) return;
+  known.notes.result.pod = PodResult::awaited;
+  use_.recorder.await_result(known.claim.metadata.uid);
 }
 
 /// Returns false if the claim must still hold. That is so only if its failure could pause the primitive, because the

@@ -36,7 +36,9 @@ class ClaimReconciler {
 
  private:
   void reconcile(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void check_holder(Entry& entry, core::KnownClaim& known, core::ClaimLifetime lifetime, kube::Now now);
   void take_report(Entry& entry, core::KnownClaim& known, kube::Now now);
+  void await_result_of_pod(core::KnownClaim& known, const core::PhaseChange& ending);
   bool take_result_of_pod(Entry& entry, core::KnownClaim& known, kube::Now now);
   void remove_consumed(Entry& entry, core::KnownClaim& known, kube::Now now);
   void end(Entry& entry, core::KnownClaim& known, const core::PhaseChange& ending, kube::Now now);

@@ -51,6 +51,12 @@ UnitsByNamespace deleted_holders(const core::ClaimView& claims, const Entry& ent
   return holders;
 }
 
+/// A user may just have ended a pause, or changed whether the primitive takes keys. So a GET must confirm the cached
+/// primitive before such a denial.
+bool may_be_outdated(const core::KindDeclaration& kind, const core::Verdict* verdict) {
+  return core::is_pause_reason(core::reason_of(verdict)) || (core::is_refusal(verdict) && !kind.identity_field.empty());
+}
+
 }  // namespace
 
 GrantedPolicy::GrantedPolicy(const Uses& uses)
@@ -342,11 +348,7 @@ void GrantedPolicy::apply_verdicts(Entry& entry, const core::Decision& decision,
       publish_reservation(entry, *known, *verdict, now);
     } else if (core::is_refusal(verdict) || (!claim.spec.wait && decision.complete)) {
       use_.claims.open(*known);
-      // A user may just have ended a pause, or changed whether the primitive takes keys. So a GET must first confirm
-      // the cached primitive.
-      const bool may_be_outdated = core::is_pause_reason(core::reason_of(verdict)) ||
-                                   (core::is_refusal(verdict) && !use_.kind.identity_field.empty());
-      if (may_be_outdated && !confirm_primitive(entry, claim, now)) continue;
+      if (may_be_outdated(use_.kind, verdict) && !confirm_primitive(entry, claim, now)) continue;
       entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, core::denial_of(verdict), Priority::end, now));
     } else if (withheld_until && verdict == nullptr) {
       explain_wait(entry, *known,
