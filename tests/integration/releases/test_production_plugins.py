@@ -33,13 +33,14 @@ def test_one_plugin_is_upgraded_alone(world: World) -> None:
 
 
 @needs_release
-def test_the_previous_operator_loads_todays_plugin(world: World) -> None:
+@pytest.mark.parametrize(("plugin", "code", "said"), [("barrier", 0, ""), ("semaphore", 2, "needs a host of plugin ABI 1.7")])
+def test_the_previous_operator_loads_todays_plugin_unless_it_needs_a_newer_abi(world: World, plugin: str, code: int, said: str) -> None:
     release = Release(world)
-    plugins = world.dir / "newer-semaphore"
+    plugins = world.dir / f"newer-{plugin}"
     plugins.mkdir(mode=0o755)
-    put(BUILD / "lib/konductor/1/semaphore.so", plugins)
+    put(BUILD / f"lib/konductor/1/{plugin}.so", plugins)
     done = world.run(str(release.konductor), "manifests", "--plugin-dir", str(plugins), check=False)
-    assert done.returncode == 0, done.stderr
+    assert done.returncode == code and said in done.stderr, done.stderr
 
 
 @pytest.mark.long
