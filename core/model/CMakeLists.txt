@@ -5,6 +5,7 @@ konductor_library(core_model
     claim_lifetime.cpp
     claim_list.cpp
     claim_writes.cpp
+    closing.cpp
     command_roles.cpp
     confirmation.cpp
     event_write.cpp
@@ -34,6 +35,7 @@ konductor_library(core_model
     claim_lifetime.hpp
     claim_list.hpp
     claim_writes.hpp
+    closing.hpp
     command.hpp
     command_roles.hpp
     confirmation.hpp

@@ -1,6 +1,7 @@
 #include "jobs/claims/watched_primitive.hpp"
 
 #include "core/model/claim_lifetime.hpp"
+#include "core/model/closing.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/keys.hpp"
@@ -23,10 +24,7 @@ std::optional<WatchedPrimitive::Condition> true_condition(const nlohmann::json& 
 
 void read_closing(const nlohmann::json& object, WatchedPrimitive& watched) {
   auto& state = watched.state;
-  // The operator leaves the last phase in place if it cannot decide, as for an invalid spec.
-  const auto* ready = kube::condition_of(object, "Ready");
-  const bool is_unready = ready != nullptr && kube::text_at(*ready, "status") == "False";
-  if (is_unready && state.stalled) state.is_open = false;
+  if (core::is_undecidable(object)) state.is_open = false;
   if (state.is_open) return;
   state.why_closed = watched.message;
   if (const auto until = kube::parse_rfc3339(kube::text_at(object, "status.until"))) state.opens_at = *until;

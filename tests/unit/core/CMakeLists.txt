@@ -3,6 +3,7 @@ konductor_test(NAME unit_model
     model/allowed_namespaces_test.cpp
     model/claim_test.cpp
     model/claim_writes_test.cpp
+    model/closing_test.cpp
     model/event_write_test.cpp
     model/identity_test.cpp
     model/failures_test.cpp
