@@ -157,6 +157,7 @@ konductor_library(kondctl_terminal
     edits/field_schema.cpp
     edits/pausing.cpp
     edits/primitive_edit.cpp
+    edits/until_flag.cpp
     edits/value_reset.cpp
     tables/claim_order.cpp
     tables/claim_tables.cpp
@@ -196,6 +197,7 @@ konductor_library(kondctl_terminal
     edits/field_schema.hpp
     edits/pausing.hpp
     edits/primitive_edit.hpp
+    edits/until_flag.hpp
     edits/value_reset.hpp
     tables/claim_order.hpp
     tables/claim_tables.hpp

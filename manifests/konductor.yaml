@@ -6568,10 +6568,11 @@ spec:
                 - message: "a selector needs from: Selector; add that, or remove the selector"
                   rule: "!has(self.selector) || (has(self.from) && self.from == 'Selector')"
               closed:
-                description: closed lists the time ranges in which no work may start, such as 2027-12-20/2028-01-03. It takes precedence over open.
+                description: closed lists the time ranges in which no work may start, such as Dec 24-Jan 2. It takes precedence over open.
                 items:
-                  description: One range, written like a range of open.
-                  maxLength: 128
+                  description: "One range, written like a range of open. Text after # is a note, which waiting work shows, also in other namespaces."
+                  maxLength: 200
+                  pattern: "(a range such as Mon-Fri 22:00-06:00, third Sat, Dec 24-Jan 2 or 2027-12-24){0}(?is:^[^!-~]*\\b((((((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*([^ -+.-~][^!-~]*((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*)*(days?[^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*([^ -+.-~][^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*)*)?|days?[^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*([^ -+.-~][^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*)*|(first|second|third|fourth|fifth|last|1st|2nd|3rd|[45]th)[^!-~]*([^ -+.-~][^!-~]*(first|second|third|fourth|fifth|last|1st|2nd|3rd|[45]th)[^!-~]*)*(((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*|(([12]\\d|3[01]|0?[1-9])[^!-~]*)?days?[^!-~]*))((of|in)[^!-~]*(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*([^ -+.-~][^!-~]*(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*)*)?|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*(([12]\\d|3[01]|0?[1-9])[^!-~]*)?([^ -+.-~][^!-~]*((jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*(([12]\\d|3[01]|0?[1-9])[^!-~]*)?|([12]\\d|3[01]|0?[1-9])[^!-~]*))*))?((,[^!-~]*)*(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*[^ -,.-~][^!-~]*(((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*)?(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?|(19[7-9]|20\\d)\\d[^ -,.-~]((0?[1-9]|1[0-2])[^ -,.-~](0?[1-9]|[12]\\d)|(0?[13-9]|1[0-2])[^ -,.-~]30|(0?[13578]|1[02])[^ -,.-~]31)[^!-~]*t?(((([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?[^ -,.0-~][^!-~]*(19[7-9]|20\\d)\\d[^ -,.-~]((0?[1-9]|1[0-2])[^ -,.-~](0?[1-9]|[12]\\d)|(0?[13-9]|1[0-2])[^ -,.-~]30|(0?[13578]|1[02])[^ -,.-~]31)[^!-~]*t?((([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?|(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*[^ -,.0-~][^!-~]*(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?)(#.*)?$)"
                   type: string
                 maxItems: 200
                 type: array
@@ -6590,8 +6591,9 @@ spec:
               open:
                 description: "open lists the time ranges in which work may start, such as Mon-Fri 22:00-06:00. Default: work may start at any time."
                 items:
-                  description: "One range, such as Mon-Fri 22:00-06:00, Sat,Sun, Fri 12:00-Mon 06:00, or 2027-12-20/2028-01-03. Times that cross midnight belong to the day on which they begin. A last date is included."
-                  maxLength: 128
+                  description: "One range, such as Mon-Fri 22:00-06:00, Fri 12:00-Mon 06:00, third Sat, day 1, Dec 24-Jan 2, or 2027-12-20/2028-01-03. Times that cross midnight belong to the day on which they begin. A last date is included."
+                  maxLength: 200
+                  pattern: "(a range such as Mon-Fri 22:00-06:00, third Sat, Dec 24-Jan 2 or 2027-12-24){0}(?is:^[^!-~]*\\b((((((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*([^ -+.-~][^!-~]*((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*)*(days?[^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*([^ -+.-~][^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*)*)?|days?[^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*([^ -+.-~][^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*)*|(first|second|third|fourth|fifth|last|1st|2nd|3rd|[45]th)[^!-~]*([^ -+.-~][^!-~]*(first|second|third|fourth|fifth|last|1st|2nd|3rd|[45]th)[^!-~]*)*(((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*|(([12]\\d|3[01]|0?[1-9])[^!-~]*)?days?[^!-~]*))((of|in)[^!-~]*(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*([^ -+.-~][^!-~]*(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*)*)?|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*(([12]\\d|3[01]|0?[1-9])[^!-~]*)?([^ -+.-~][^!-~]*((jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*(([12]\\d|3[01]|0?[1-9])[^!-~]*)?|([12]\\d|3[01]|0?[1-9])[^!-~]*))*))?((,[^!-~]*)*(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*[^ -,.-~][^!-~]*(((mon|tues?|wed(n(es?)?)?|thu(rs?)?|fri|sat(ur?)?|sun)(d|da|days?)?)[^!-~]*|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[^!-~]*([12]\\d|3[01]|0?[1-9])[^!-~]*)?(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?|(19[7-9]|20\\d)\\d[^ -,.-~]((0?[1-9]|1[0-2])[^ -,.-~](0?[1-9]|[12]\\d)|(0?[13-9]|1[0-2])[^ -,.-~]30|(0?[13578]|1[02])[^ -,.-~]31)[^!-~]*t?(((([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?[^ -,.0-~][^!-~]*(19[7-9]|20\\d)\\d[^ -,.-~]((0?[1-9]|1[0-2])[^ -,.-~](0?[1-9]|[12]\\d)|(0?[13-9]|1[0-2])[^ -,.-~]30|(0?[13578]|1[02])[^ -,.-~]31)[^!-~]*t?((([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?|(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*[^ -,.0-~][^!-~]*(([01]?\\d|2[0-3]):[0-5]\\d(:00)?|24:00(:00)?|23:59:59)[^!-~]*)?)(#.*)?$)"
                   type: string
                 maxItems: 200
                 minItems: 1
@@ -6599,6 +6601,10 @@ spec:
               override:
                 description: override opens or closes the Window manually. It takes precedence over the ranges in open and closed.
                 properties:
+                  note:
+                    description: note says why the Window is opened or closed manually. Waiting work shows it, also in other namespaces.
+                    maxLength: 200
+                    type: string
                   phase:
                     description: phase is the phase that the override forces, Open or Closed.
                     enum:
@@ -6623,6 +6629,7 @@ spec:
                 default: UTC
                 description: "timeZone is the time zone of open and closed, as a name of the IANA database such as Europe/Berlin. Default: UTC."
                 maxLength: 64
+                pattern: "(a time zone such as Europe/Berlin or UTC){0}(?is:^\\s*(.+/.+|CET|CST6CDT|Cuba|EET|EST|EST5EDT|Egypt|Eire|GB|GB-Eire|GMT|GMT[+]0|GMT-0|GMT0|Greenwich|HST|Hongkong|Iceland|Iran|Israel|Jamaica|Japan|Kwajalein|Libya|MET|MST|MST7MDT|NZ|NZ-CHAT|Navajo|PRC|PST8PDT|Poland|Portugal|ROC|ROK|Singapore|Turkey|UCT|UTC|Universal|W-SU|WET|Zulu)\\s*$)"
                 type: string
               ttl:
                 description: "ttl is how long a claim lasts without a renewal, as a duration from 1s to 8760h. If you set it, a claim can request only this ttl or a shorter one. Default: claims last 10m, and can request a longer ttl."

@@ -270,8 +270,9 @@ std::function<Result<Facts>(const FactsInput&)> adapt_describe(DescribeCall call
   return [describe = std::move(call), prefix = std::move(subject),
           buffers = std::make_shared<CInput>(kind)](const FactsInput& request) -> Result<Facts> {
     const auto input = buffers->fill(request.primitive);
-    const konductor_question question{sizeof(konductor_question), c_bool(request.has_claims), &input,
-                                      borrow(request.status), borrow(request.value)};
+    const konductor_question question{
+        sizeof(konductor_question), c_bool(request.has_claims), &input,
+        borrow(request.status),     borrow(request.value),      borrow(request.typed_time)};
     auto facts = describe(question);
     if (!facts) return std::unexpected(prefixed(prefix + ": describe ", facts.error()));
     return facts;

@@ -137,6 +137,7 @@ std::optional<std::string> describe_for_parent(const konductor_kind& kind, WireR
   from.number(question.has_claims);
   from.text(question.status);
   from.text(question.value);
+  from.text(question.typed_time);
   question.input = inputs.read(from);
   const auto* const facts = facts_extension(kind);
   if (question.input == nullptr || facts == nullptr) return std::nullopt;

@@ -70,6 +70,10 @@ class FactsSink {
     if (facts_.remarks.size() < KONDUCTOR_MOST_REMARKS) facts_.remarks.push_back(take_text(text));
   }
 
+  void typed_time(konductor_str time, konductor_str problem) {
+    facts_.typed_time = {take_text(time), take_text(problem)};
+  }
+
   Result<Facts> take() {
     if (!breach_) return std::move(facts_);
     return std::unexpected(Error{Errc::plugin_incompatible, "breaks the contract: it states " + *breach_});
@@ -127,7 +131,8 @@ Result<Facts> collect_facts(konductor_describe describe, const konductor_questio
                                   .blocked = to_facts_sink<&FactsSink::blocked>,
                                   .dependency = to_facts_sink<&FactsSink::dependency>,
                                   .changes_at = to_facts_sink<&FactsSink::changes_at>,
-                                  .remark = to_facts_sink<&FactsSink::remark>};
+                                  .remark = to_facts_sink<&FactsSink::remark>,
+                                  .typed_time = to_facts_sink<&FactsSink::typed_time>};
   if (describe(&question, &sink) != 0)
     return std::unexpected(Error{Errc::invalid, "cannot understand the spec or the state"});
   return collected.take();

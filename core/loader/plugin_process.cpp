@@ -110,6 +110,7 @@ class RemotePlugin {
     request_.number(question.has_claims);
     request_.text(question.status);
     request_.text(question.value);
+    request_.text(question.typed_time);
     write_input(request_, input);
     const auto response = call_with_retry();
     if (response) return read_facts(*response, input.claim_count);

@@ -52,6 +52,8 @@ void transfer_facts(auto& wire, auto& facts) {
   }
   wire.count(facts.remarks);
   for (auto& remark : facts.remarks) wire.string(remark);
+  wire.string(facts.typed_time.time);
+  wire.string(facts.typed_time.problem);
 }
 
 }  // namespace

@@ -58,6 +58,13 @@ struct DependencyStatus {
   bool operator==(const DependencyStatus&) const = default;
 };
 
+/// What a time means that a user has typed. Both fields are empty if the plugin does not say.
+struct TypedTime {
+  std::string time = {};  // RFC 3339
+  std::string problem = {};
+  bool operator==(const TypedTime&) const = default;
+};
+
 /// All that a plugin states about one primitive.
 struct Facts {
   Usage usage;
@@ -66,6 +73,7 @@ struct Facts {
   std::vector<DependencyStatus> dependencies;
   std::int64_t changes_at = 0;            // when a fact changes if nothing else happens; 0: never
   std::vector<std::string> remarks = {};  // hints for the user who has just written the spec
+  TypedTime typed_time = {};
   bool operator==(const Facts&) const = default;
 };
 

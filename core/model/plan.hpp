@@ -134,8 +134,9 @@ struct Observation {
 struct FactsInput {
   Observation primitive;
   bool has_claims = false;
-  std::string_view status = "{}";  // JSON object
-  std::string_view value = {};     // what a client waits for, such as a key; may be empty
+  std::string_view status = "{}";    // JSON object
+  std::string_view value = {};       // what a client waits for, such as a key; may be empty
+  std::string_view typed_time = {};  // asks for Facts::typed_time; may be empty
 };
 
 /// plugin-api/include/konductor/abi/decide.h has the contract of each verdict.

@@ -32,18 +32,6 @@ bool preserves_unknown(const json* schema) {
   return (preserves != nullptr && *preserves == true) || (schema != nullptr && *schema == true);
 }
 
-/// Fills in the schema's defaults recursively, as the API server also does inside a default value.
-json with_defaults(json value, const json* schema) {
-  if (value.is_array())
-    for (json& element : value) element = with_defaults(element, keyword_of(schema, "items"));
-  if (!value.is_object()) return value;
-  if (const json* properties = keyword_of(schema, "properties"))
-    for (const auto& [name, property] : properties->items())
-      if (const json* default_value = kube::find_field(property, "default")) value.emplace(name, *default_value);
-  for (const auto& [name, child] : value.items()) child = with_defaults(child, schema_of_field(schema, name));
-  return value;
-}
-
 /// Returns whether an unknown field has an effect: it is not pruned, and not at its default. `served` is the cluster's
 /// schema of the enclosing object.
 bool is_in_use(const std::string& name, const json& value, const json* served, CrdRead read) {
@@ -80,6 +68,17 @@ std::string unknown_below(const json& value, const json& known, const json* serv
 }
 
 }  // namespace
+
+json with_defaults(json value, const json* schema) {
+  if (value.is_array())
+    for (json& element : value) element = with_defaults(element, keyword_of(schema, "items"));
+  if (!value.is_object()) return value;
+  if (const json* properties = keyword_of(schema, "properties"))
+    for (const auto& [name, property] : properties->items())
+      if (const json* default_value = kube::find_field(property, "default")) value.emplace(name, *default_value);
+  for (const auto& [name, child] : value.items()) child = with_defaults(child, schema_of_field(schema, name));
+  return value;
+}
 
 std::string first_unknown(const json& spec, const SpecSchemas& schemas, CrdRead read) {
   constexpr std::size_t max_length = 200;

@@ -33,6 +33,9 @@ enum class CrdRead { before_object, after_object };
 /// ("spec.a: \"B\""). Empty if there is none. A new field does not count while it has the CRD's default.
 [[nodiscard]] std::string first_unknown(const nlohmann::json& spec, const SpecSchemas& schemas, CrdRead read);
 
+/// Fills in the defaults of `schema` at every depth, as the API server does. `schema` may be null.
+[[nodiscard]] nlohmann::json with_defaults(nlohmann::json value, const nlohmann::json* schema);
+
 /// Returns a message without its subject: the field that the object uses, both plugin versions, and the fix.
 [[nodiscard]] std::string uses_unknown(const std::string& field, const KindDeclaration& kind, const PluginOrigin& crd);
 

@@ -73,7 +73,7 @@ void CommandTree::Impl::add_flags(CLI::App& app, const Leaf& leaf) {
   if (leaf.action == Action::create || leaf.action == Action::set) add_primitive_flags(app, *leaf.kind);
   if (leaf.action == Action::create && !declares(leaf.command, "dry-run"))
     add_host_flag(app, "dry-run", "client|server|none",
-                  "Store nothing; -o yaml prints the manifest. client needs no cluster, and server also validates");
+                  "Store nothing; -o yaml prints the manifest. client asks only the plugin, and server the API server");
   if (leaf.action == Action::delete_ && !declares(leaf.command, "ignore-not-found"))
     app.add_flag("--ignore-not-found", raw_.ignore_not_found, "Exit with 0 if the object does not exist");
 }

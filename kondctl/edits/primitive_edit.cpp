@@ -1,5 +1,6 @@
 #include "kondctl/edits/primitive_edit.hpp"
 
+#include "core/model/unknown_field.hpp"
 #include "core/model/wait_verdict.hpp"
 #include "kondctl/edits/field_schema.hpp"
 #include "kube/values/json_fields.hpp"
@@ -8,7 +9,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <chrono>
 #include <fmt/format.h>
 #include <set>
 #include <string_view>
@@ -42,6 +42,12 @@ json compose_primitive(const core::KindDeclaration& kind, const std::string& nam
   return object;
 }
 
+json with_spec_defaults(const core::KindDeclaration& kind, json primitive) {
+  const json schema = json::parse(kind.spec_schema, nullptr, /*allow_exceptions=*/false);
+  primitive["spec"] = core::with_defaults(std::move(primitive["spec"]), &schema);
+  return primitive;
+}
+
 json compose_change(std::span<const core::FixedValue> fields) {
   json change = json::object();
   for (const core::FixedValue& field : fields)
@@ -50,12 +56,13 @@ json compose_change(std::span<const core::FixedValue> fields) {
 }
 
 std::string describe_fields(std::span<const core::FixedValue> fields) {
+  // A command's fixed null removes a field. That is worth showing only if the command does nothing else.
+  const bool sets_a_value = std::ranges::any_of(fields, [](const auto& field) { return field.json != "null"; });
   std::string text;
   const std::string* last_path = nullptr;
   for (const core::FixedValue& field : fields) {
     const json value = json::parse(field.json, nullptr, /*allow_exceptions=*/false);
-    // A command's fixed null removes a field, unless a flag sets that field too. Only the flag's value is then shown.
-    if (value.is_null() && std::ranges::count(fields, field.path, &core::FixedValue::path) > 1) continue;
+    if (value.is_null() && sets_a_value) continue;
     std::string shown = value.is_string() ? value.get<std::string>() : field.json;
     if (value.is_null()) shown = "unset";
     const bool continues_list = field.path.ends_with("[]") && last_path != nullptr && *last_path == field.path;
@@ -121,31 +128,6 @@ std::optional<std::string> find_implied_object_warning(const core::KindDeclarati
                   kube::text_at(after, "metadata.name"), kube::text_at(after, "metadata.namespace"), undo.dump());
   return fmt::format("--{} has turned on {}, which is now {}. {} To turn it off: {}", implied.flag, implied.path,
                      added->dump(), description, undo_command);
-}
-
-Result<void> check_until_flag(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
-                              std::span<const core::FixedValue> fields, kube::WallTime now) {
-  const json schema = json::parse(kind.spec_schema, nullptr, /*allow_exceptions=*/false);
-  for (const core::FixedValue& field : fields) {
-    const core::FlagDeclaration* flag = command.flag_for(field.path);
-    const json* declared = field_schema(schema, field.path);
-    const json value = json::parse(field.json, nullptr, /*allow_exceptions=*/false);
-    if (flag == nullptr || flag->name != "until" || declared == nullptr || !value.is_string()) continue;
-    if (kube::text_at(*declared, "format") != "date-time") continue;
-    const std::string text = value.get<std::string>();
-    const auto time = kube::parse_rfc3339(text);
-    if (time && *time > now) continue;
-    const std::string example = kube::to_rfc3339(std::chrono::floor<std::chrono::hours>(now) + std::chrono::hours{2});
-    if (time)
-      return std::unexpected(
-          Error{Errc::bad_config, fmt::format("--until {} has passed: it is {} now. Give a later time, such as {}",
-                                              kube::quoted(text), kube::to_rfc3339(now), example)});
-    return std::unexpected(
-        Error{Errc::bad_config,
-              fmt::format("--until {} is not a time in RFC 3339. Write the date, the time and the zone, such as {}",
-                          kube::quoted(text), example)});
-  }
-  return {};
 }
 
 std::string how_to_change(const core::KindDeclaration& kind) {

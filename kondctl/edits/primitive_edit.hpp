@@ -1,7 +1,6 @@
 #pragma once
 
 #include "core/model/kind.hpp"
-#include "kube/values/time.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -16,13 +15,12 @@ namespace konductor::kondctl {
 /// Returns the object for `create`.
 [[nodiscard]] nlohmann::json compose_primitive(const core::KindDeclaration& kind, const std::string& name,
                                                std::span<const core::FixedValue> fields);
+/// Returns the primitive with the defaults of the plugin's schema, which the API server would add.
+[[nodiscard]] nlohmann::json with_spec_defaults(const core::KindDeclaration& kind, nlohmann::json primitive);
 /// Returns a merge patch of only these fields, for `set`.
 [[nodiscard]] nlohmann::json compose_change(std::span<const core::FixedValue> fields);
 /// Returns what was set, for a message: "size 6, grace 10s".
 [[nodiscard]] std::string describe_fields(std::span<const core::FixedValue> fields);
-/// Returns Errc::bad_config if the flag --until sets a date-time field to anything but a time in the future.
-[[nodiscard]] Result<void> check_until_flag(const core::KindDeclaration& kind, const core::CommandDeclaration& command,
-                                            std::span<const core::FixedValue> fields, kube::WallTime now);
 /// Returns the end of the error that `create` reports if the object exists: the command that changes it.
 [[nodiscard]] std::string how_to_change(const core::KindDeclaration& kind);
 /// Returns a warning if the object has already opened or failed. `subject` names the object.

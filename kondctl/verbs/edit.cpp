@@ -3,6 +3,7 @@
 #include "core/model/primitive.hpp"
 #include "kondctl/commands/name_flags.hpp"
 #include "kondctl/edits/primitive_edit.hpp"
+#include "kondctl/edits/until_flag.hpp"
 #include "kondctl/edits/value_reset.hpp"
 #include "kondctl/protocol/machine/retry_delay.hpp"
 #include "kondctl/verbs/actions.hpp"
@@ -35,9 +36,11 @@ namespace {
 
 using nlohmann::json;
 
-std::string with_fields(const std::string& text, const ActionOptions& options) {
-  const std::string fields = describe_fields(options.fields);
-  return fields.empty() ? text : text + ": " + fields;
+using Fields = std::vector<core::FixedValue>;
+
+std::string with_fields(const std::string& text, const Fields& fields) {
+  const std::string described = describe_fields(fields);
+  return described.empty() ? text : text + ": " + described;
 }
 
 std::string finalizers_of(const nlohmann::json& object) {
@@ -48,48 +51,48 @@ std::string finalizers_of(const nlohmann::json& object) {
   return fmt::to_string(fmt::join(names, ", "));
 }
 
-/// Prints the plugin's refusal of the stored spec, and its remarks. The write has succeeded, so neither is an error.
-void print_remarks(Session& session, const json& object) {
-  const core::KindDeclaration& kind = *session.options.kind;
-  if (kind.consumes() && session.options.claim.lifetime != core::ClaimLifetime::unspecified)
-    session.console.warning(fmt::format(
-        "--lifetime has no effect: the grants of a {} are used at once, and nobody holds them", kind.names.singular));
-  if (session.global.quiet) return;
-  if (const auto warning = find_spec_warning(kind, object, session.client->server_now()))
-    session.console.warning(*warning);
+/// Prints the plugin's refusal of the spec, and its remarks. The command has succeeded, so neither is an error.
+void print_remarks(const ActionOptions& options, Console& console, const json& object, kube::WallTime now) {
+  const core::KindDeclaration& kind = *options.kind;
+  if (kind.consumes() && options.claim.lifetime != core::ClaimLifetime::unspecified)
+    console.warning(fmt::format("--lifetime has no effect: the grants of a {} are used at once, and nobody holds them",
+                                kind.names.singular));
+  if (const auto warning = find_spec_warning(kind, object, now)) console.warning(*warning);
   if (!kind.facts.describe) return;
-  const auto facts = core::describe(kind, std::make_shared<const json>(object), session.client->server_now());
+  const auto facts = core::describe(kind, std::make_shared<const json>(object), now);
   if (!facts)
-    return session.console.detail(
-        fmt::format("cannot describe {}: {}", subject_of_primitive(session), facts.error().detail));
-  for (const std::string& remark : facts->remarks) session.console.note(remark);
+    return console.detail(
+        fmt::format("cannot describe {} {}: {}", kind.names.singular, options.name, facts.error().detail));
+  for (const std::string& remark : facts->remarks) console.note(remark);
 }
 
-/// For a kind that `closes`, this tries the write as a dry run first, and returns an error if the user's input is
-/// wrong. Other kinds get a warning after the write. That would be too late here, because a typo could close a
-/// primitive that is in use, or end an emergency stop.
-Result<void> check_before_write(Session& session, kube::Request write, const char* verb) {
-  const ActionOptions& options = session.options;
+void print_remarks(Session& session, const json& object) {
+  if (!session.global.quiet) print_remarks(session.options, session.console, object, session.client->server_now());
+}
+
+/// Returns the fields to write, or an error if the plugin does not understand the result. `stored` is null for a new
+/// primitive. A fault that is already stored must not prevent another change.
+Result<Fields> checked_fields(const ActionOptions& options, const json* stored, kube::WallTime now) {
   const core::KindDeclaration& kind = *options.kind;
-  if (!kind.closes) return {};
-  const kube::MonoTime until = session.deadline(Session::default_timeout);
-  write.target += "&dryRun=All";
-  const auto tried = session.send(write, fmt::format("{} {}", verb, resource_of_primitive(session)), until);
-  // This check comes after the request, whose response tells the API server's time.
-  const kube::WallTime now = session.client->server_now();
-  if (auto checked = check_until_flag(kind, *options.command, options.fields, now); !checked) return checked;
-  if (!tried && is_retryable(tried.error().code)) return std::unexpected(tried.error());
-  if (!tried) return {};  // the API server has refused the dry run, so the write itself reports why
-  const auto problem = find_spec_problem(kind, *tried, now);
-  if (!problem) return {};
-  if (options.action == core::Action::set) {
-    // A fault that is already stored must not prevent another change.
-    const auto stored = session.send(kube::get(kind.primitive_resource(), session.primitive()),
-                                     "get " + resource_of_primitive(session), until);
-    if (stored && find_spec_problem(kind, *stored, now) == problem) return {};
-  }
-  return std::unexpected(
-      Error{Errc::bad_config, fmt::format("nothing was written to {}: {}", subject_of_primitive(session), *problem)});
+  const auto result_of = [&](const Fields& fields) {
+    json object = stored != nullptr ? *stored : compose_primitive(kind, options.name, {});
+    object.merge_patch(compose_change(fields));
+    return with_spec_defaults(kind, std::move(object));
+  };
+  Result<Fields> fields = options.fields;
+  if (kind.closes) fields = resolve_until_flag(kind, *options.command, options.fields, result_of(options.fields), now);
+  if (!fields) return fields;
+  const auto problem = find_spec_problem(kind, result_of(*fields), now);
+  if (!problem || (stored != nullptr && find_spec_problem(kind, *stored, now) == problem)) return fields;
+  return std::unexpected(Error{
+      Errc::bad_config, fmt::format("nothing was written to {} {}: {}", kind.names.singular, options.name, *problem)});
+}
+
+/// Only a kind that `closes` is checked before the write. Other kinds get a warning after it. That would be too late
+/// here, because a typo could close a primitive that is in use, or end an emergency stop.
+Result<Fields> fields_to_write(const Session& session, const json* stored) {
+  if (!session.options.kind->closes) return session.options.fields;
+  return checked_fields(session.options, stored, session.client->server_now());
 }
 
 /// The deletion has succeeded, so nothing here fails the command.
@@ -121,7 +124,7 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
     return code;
   };
   const auto succeed = [&session](const json& object) {
-    print_edit(session, object, with_fields("reset " + subject_of_primitive(session), session.options));
+    print_edit(session, object, with_fields("reset " + subject_of_primitive(session), session.options.fields));
     if (const auto problem = find_readiness_problem(object))
       session.console.note(
           fmt::format("the reset takes effect when {} is ready again: {}", subject_of_primitive(session), *problem));
@@ -159,20 +162,28 @@ ExitCode reset_values(Session& session, const ValueReset& reset) {
 }  // namespace
 
 ExitCode print_manifest(const ActionOptions& options, const GlobalOptions& global, Console& console) {
-  json object = compose_primitive(*options.kind, options.name, options.fields);
+  const kube::WallTime now = kube::wall_now();
+  const auto fields = checked_fields(options, /*stored=*/nullptr, now);
+  if (!fields) return report(console, fields.error());
+  json object = compose_primitive(*options.kind, options.name, *fields);
   // As with kubectl, the manifest has a namespace only if the user has named one.
   const kube::NamespacedName name{options.name_ns.value_or(global.ns), options.name};
   if (!name.ns.empty()) object["metadata"]["namespace"] = name.ns;
+  const json as_stored = with_spec_defaults(*options.kind, object);
+  if (const auto refusal = find_spec_warning(*options.kind, as_stored, now))
+    return report(console, Error{Errc::bad_config, *refusal});
   const std::string created = fmt::format("created {} {}", options.kind->names.singular, kube::to_string(name));
-  console.print(result_of_edit(options, global.output, object, with_fields(created, options)));
+  console.print(result_of_edit(options, global.output, object, with_fields(created, *fields)));
+  if (!global.quiet) print_remarks(options, console, as_stored, now);
   return ExitCode::done;
 }
 
 ExitCode create(Session& session) {
   const ActionOptions& options = session.options;
-  const json object = compose_primitive(*options.kind, options.name, options.fields);
+  const auto fields = fields_to_write(session, /*stored=*/nullptr);
+  if (!fields) return report(session.console, fields.error());
+  const json object = compose_primitive(*options.kind, options.name, *fields);
   auto request = kube::strict(kube::create(options.kind->primitive_resource(), session.primitive().ns, object));
-  if (const auto ok = check_before_write(session, request, "create"); !ok) return report(session.console, ok.error());
   if (options.dry_run == DryRun::server) request.target += "&dryRun=All";
   const auto created =
       session.send(request, "create " + resource_of_primitive(session), session.deadline(Session::default_timeout));
@@ -181,27 +192,26 @@ ExitCode create(Session& session) {
     if (error.code == Errc::already_exists) error.detail += how_to_change(*options.kind);
     return report(session.console, error);
   }
-  print_edit(session, *created, with_fields("created " + subject_of_primitive(session), options));
+  print_edit(session, *created, with_fields("created " + subject_of_primitive(session), *fields));
   print_remarks(session, *created);
   return ExitCode::done;
 }
 
 ExitCode set(Session& session) {
   const ActionOptions& options = session.options;
-  const kube::NamespacedName name = session.primitive();
+  const auto patch = [&](const json& change, const char* query) {
+    auto request = kube::strict(kube::merge_patch(options.kind->primitive_resource(), session.primitive(), change));
+    request.target += query;
+    return session.send(request, "patch " + resource_of_primitive(session), session.deadline(Session::default_timeout));
+  };
   const auto implied = implied_objects(*options.command, options.fields);
+  // An empty patch reads the primitive without the permission to get it.
   Result<json> before = json::object();
-  if (!implied.empty()) {
-    before = session.send(kube::get(options.kind->primitive_resource(), name), "get " + resource_of_primitive(session),
-                          session.deadline(Session::default_timeout));
-    // Without the permission to get, only the warning is lost.
-    if (!before && before.error().code != Errc::forbidden) return report(session.console, before.error());
-  }
-  const auto patch = kube::merge_patch(options.kind->primitive_resource(), name, compose_change(options.fields));
-  if (const auto ok = check_before_write(session, kube::strict(patch), "patch"); !ok)
-    return report(session.console, ok.error());
-  const auto changed = session.send(kube::strict(patch), "patch " + resource_of_primitive(session),
-                                    session.deadline(Session::default_timeout));
+  if (!implied.empty() || options.kind->closes) before = patch(json::object(), "&dryRun=All");
+  if (!before) return report(session.console, before.error());
+  const auto fields = fields_to_write(session, &*before);
+  if (!fields) return report(session.console, fields.error());
+  const auto changed = patch(compose_change(*fields), "");
   if (!changed) {
     // A flag is missing only if the object does not have that field yet, and only the API server knows that.
     const auto missing = find_missing_flag(*options.kind, *options.command, options.fields);
@@ -211,12 +221,10 @@ ExitCode set(Session& session) {
         fmt::format("{}, because {} has no {}", missing->sentence, subject_of_primitive(session), missing->path));
     return ExitCode::usage;
   }
-  print_edit(session, *changed, with_fields("set " + subject_of_primitive(session), options));
-  if (before) {
-    for (const ImpliedObject& implied_object : implied)
-      if (const auto warning = find_implied_object_warning(*options.kind, implied_object, *before, *changed))
-        session.console.warning(*warning);
-  }
+  print_edit(session, *changed, with_fields("set " + subject_of_primitive(session), *fields));
+  for (const ImpliedObject& implied_object : implied)
+    if (const auto warning = find_implied_object_warning(*options.kind, implied_object, *before, *changed))
+      session.console.warning(*warning);
   print_remarks(session, *changed);
   if (const auto no_effect = find_no_effect_warning(*options.kind, subject_of_primitive(session), *changed))
     session.console.note(*no_effect);

@@ -10,8 +10,8 @@
 
 namespace konductor::kondctl {
 
-/// Lets the plugin decide on the spec of a stored primitive, as if the primitive were new. Returns a warning with the
-/// cause if the plugin refuses that spec, which the API server has accepted.
+/// Lets the plugin decide on the spec of a primitive, as if the primitive were new. Returns a warning with the
+/// cause if the plugin refuses that spec.
 [[nodiscard]] std::optional<std::string> find_spec_warning(const core::KindDeclaration& kind,
                                                            const nlohmann::json& object, kube::WallTime now);
 

@@ -1,5 +1,6 @@
 #include "kondctl/verify/decisions.hpp"
 
+#include "core/model/unknown_field.hpp"
 #include "kondctl/verify/schema.hpp"
 #include "kondctl/verify/world.hpp"
 #include "kube/values/text.hpp"
@@ -102,11 +103,7 @@ class DecisionChecker {
   std::string next_spec(const std::string& given) {
     constexpr std::array<std::size_t, 4> chances{0, 20, 50, 90};  // in percent, that an optional field is set
     if (given.empty()) return generate(spec_schema_, random_, chances[random_.below(chances.size())]).dump();
-    json spec = json::parse(given, nullptr, /*allow_exceptions=*/false);
-    const json properties = spec_schema_.value("properties", json::object());
-    for (const auto& [name, field] : properties.items())
-      if (field.contains("default") && !spec.contains(name)) spec[name] = field["default"];
-    return spec.dump();
+    return core::with_defaults(json::parse(given, nullptr, /*allow_exceptions=*/false), &spec_schema_).dump();
   }
 
   Result<Plan> decide(const World& world) {

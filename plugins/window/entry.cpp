@@ -1,4 +1,5 @@
 #include "window/decide.hpp"
+#include "window/spec_schema.hpp"
 
 #include <konductor/facts.hpp>
 #include <konductor/plugin.hpp>
@@ -29,14 +30,18 @@ constexpr konductor_flag spec_flags[] = {
     string_flag("time-zone", "ZONE", "Time zone of the ranges, such as Europe/Berlin (default UTC)", "spec.timeZone"),
     string_flag("open", "RANGE", "When work may start, such as \"Mon-Fri 22:00-06:00\" (default: always)",
                 "spec.open[]"),
-    string_flag("closed", "RANGE", "When no work may start despite --open, such as 2027-12-20/2028-01-03",
+    string_flag("closed", "RANGE", "When no work may start despite --open, such as \"Dec 24-Jan 2 # holidays\"",
                 "spec.closed[]")};
 constexpr konductor_flag override_flags[] = {
-    string_flag("until", "TIME", "When the override ends, such as 2027-12-22T18:00:00Z (default: at `resume`)",
-                "spec.override.until")};
-// The value null removes a field. Without the null, an override would inherit the `until` of the previous one.
-constexpr konductor_fixed opened[] = {fixed("spec.override.phase", "\"Open\""), fixed("spec.override.until", "null")};
-constexpr konductor_fixed closed[] = {fixed("spec.override.phase", "\"Closed\""), fixed("spec.override.until", "null")};
+    string_flag("until", "TIME",
+                "When the override ends: 2h, 18:00 or 2027-12-22, in the window's time zone (default: at `resume`)",
+                "spec.override.until"),
+    string_flag("note", "TEXT", "Tell other people why; at most 200 characters", "spec.override.note")};
+// The value null removes a field. Without the null, an override would inherit the fields of the previous one.
+constexpr konductor_fixed opened[] = {fixed("spec.override.phase", "\"Open\""), fixed("spec.override.until", "null"),
+                                      fixed("spec.override.note", "null")};
+constexpr konductor_fixed closed[] = {fixed("spec.override.phase", "\"Closed\""), fixed("spec.override.until", "null"),
+                                      fixed("spec.override.note", "null")};
 constexpr konductor_fixed resumed[] = {fixed("spec.override", "null")};
 
 constexpr konductor_command commands[] = {
@@ -52,24 +57,6 @@ constexpr konductor_command commands[] = {
     command(KONDUCTOR_DELETE, "delete", "Delete a window"),
 };
 constexpr auto command_list = pointers(commands);
-
-constexpr std::string_view spec_schema = R"json({
-  "properties": {
-    "timeZone": {"type": "string", "maxLength": 64, "default": "UTC",
-      "description": "timeZone is the time zone of open and closed, as a name of the IANA database such as Europe/Berlin. Default: UTC."},
-    "open": {"type": "array", "minItems": 1, "maxItems": 200,
-      "description": "open lists the time ranges in which work may start, such as Mon-Fri 22:00-06:00. Default: work may start at any time.",
-      "items": {"type": "string", "maxLength": 128,
-        "description": "One range, such as Mon-Fri 22:00-06:00, Sat,Sun, Fri 12:00-Mon 06:00, or 2027-12-20/2028-01-03. Times that cross midnight belong to the day on which they begin. A last date is included."}},
-    "closed": {"type": "array", "maxItems": 200,
-      "description": "closed lists the time ranges in which no work may start, such as 2027-12-20/2028-01-03. It takes precedence over open.",
-      "items": {"type": "string", "maxLength": 128, "description": "One range, written like a range of open."}},
-    "override": {"type": "object", "required": ["phase"],
-      "description": "override opens or closes the Window manually. It takes precedence over the ranges in open and closed.",
-      "properties": {
-        "phase": {"type": "string", "enum": ["Open", "Closed"], "description": "phase is the phase that the override forces, Open or Closed."},
-        "until": {"type": "string", "format": "date-time", "maxLength": 64,
-          "description": "until is when the override expires, as a time in RFC 3339 format. If an Open override has replaced a Closed override, the Closed override then applies again. Default: the override lasts until you remove it."}}}}})json";
 
 constexpr std::string_view status_schema = R"({
   "properties": {

@@ -25,6 +25,9 @@ inline constexpr const char* serving_reason = "Serving";
 /// The reason of the conditions Ready and Stalled if the plugin cannot use the spec.
 inline constexpr const char* invalid_spec_reason = "InvalidSpec";
 
+/// Normal: an Event that explains a range or a time zone which is often misunderstood.
+inline constexpr const char* remark_reason = "Remark";
+
 /// Normal: the condition Stalled is False.
 inline constexpr const char* not_stalled_reason = "NotStalled";
 

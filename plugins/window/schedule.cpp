@@ -2,76 +2,120 @@
 
 #include <algorithm>
 #include <limits>
+#include <span>
 
 // A variable `utc` is a Minute in UTC, and a variable `clock` is a Minute on the local clock, which is `utc` plus the
 // zone's offset.
 namespace konductor::window {
 namespace {
 
-constexpr Minute never = std::numeric_limits<Minute>::max();
+constexpr Minute never = std::numeric_limits<Minute>::max() / 2;     // leaves room for an offset
+constexpr Minute longest_span = minutes_per_week + minutes_per_day;  // from the start of a Recurring's day
+/// Days that recur at all recur within this time. The slowest are those such as a Saturday on 29 February.
+constexpr Minute longest_recurrence = Minute{41} * 366 * minutes_per_day;
 
-bool covers(const std::vector<DatedRange>& ranges, Minute clock) {
-  return std::ranges::any_of(ranges,
-                             [clock](const DatedRange& range) { return range.first <= clock && clock < range.end; });
-}
-
-Minute next_boundary(const Schedule& schedule, Minute clock) {
-  Minute next = never;
-  for (const auto* ranges : {&schedule.open.dated, &schedule.closed.dated})
-    for (const DatedRange& range : *ranges)
-      for (const Minute boundary : {range.first, range.end})
-        if (boundary > clock) next = std::min(next, boundary);
-  return next;
-}
-
-/// Returns the open minutes of a week in which the same dated ranges apply as at `clock`.
-Week open_minutes(const Schedule& schedule, Minute clock) {
-  if (covers(schedule.closed.dated, clock)) return {};
-  if (covers(schedule.open.dated, clock)) return ~schedule.closed.weekly;
-  return schedule.open.weekly & ~schedule.closed.weekly;
-}
-
-bool is_in(const Week& week, Minute clock) {
-  return week[static_cast<std::size_t>(minute_of_week(clock))];
-}
-
-/// Returns the first UTC minute from `utc` on at which the ranges give the phase `is_open`, or nothing if they never
-/// do.
-///
-/// The search goes through stretches of time. A stretch ends when the zone's offset changes, or when a dated range
-/// begins or ends. The search advances in UTC and derives the local clock from UTC, so it never has to interpret a
-/// local time that daylight saving time skips or repeats.
-///
-/// Invariants of the outer loop:
-/// 1. No minute between the start of the search and `utc` has the wanted phase.
-/// 2. From `utc` up to `end`, the phase depends only on the minute of the local week, and `wanted` has the minutes with
-///    the wanted phase. If `wanted` is empty, the stretch is skipped at once. Otherwise the inner loop finds a minute
-///    within one week, unless the stretch ends first. So even `closed: [2027-12-20/2099-12-31]` costs only one step for
-///    each change of the offset.
-///
-/// Example: a Window in Europe/Berlin is open 02:00-02:30, and the search for an open minute starts on 2027-03-27 at
-/// 12:00 UTC. The first stretch has the offset +01:00, and its last local minute is 01:59 on 28 March. The second
-/// stretch has the offset +02:00, and begins at 03:00 local time. So the Window does not open on 28 March, and the
-/// result is 02:00 local time on 29 March, which is 00:00 UTC.
-std::optional<Minute> first_minute_with(const Schedule& schedule, Minute utc, bool is_open) {
-  while (utc != never) {
-    const OffsetPeriod period = schedule.zone->period_at(utc);
-    const Minute boundary = next_boundary(schedule, utc + period.offset);
-    const Minute boundary_in_utc = boundary == never ? never : boundary - period.offset;
-    const Minute end = std::min(period.end.value_or(never), boundary_in_utc);
-    Week wanted = open_minutes(schedule, utc + period.offset);
-    if (!is_open) wanted.flip();
-    if (wanted.any()) {
-      for (Minute minute = utc; minute < end; ++minute)
-        if (is_in(wanted, minute + period.offset)) return minute;
-    }
-    utc = end;
+/// Finds the times at which ranges give a phase.
+class Search {
+ public:
+  Search(const Zone& zone, std::span<const Range> open, std::span<const Range> closed) : zone_(&zone) {
+    for (const Range& range : open) add(range, /*closes=*/false);
+    for (const Range& range : closed) add(range, /*closes=*/true);
+    std::ranges::sort(recurring_, {}, [](const RecurringRange& range) { return range.times->span.first; });
   }
-  return std::nullopt;
-}
 
-std::optional<Time> first_time_with(const Schedule& schedule, Time from, bool is_open) {
-  const auto minute = first_minute_with(schedule, from / micros_per_minute, is_open);
+  [[nodiscard]] bool is_open_at(Minute utc) const { return first_minute_with(true, {utc, utc + 1}).has_value(); }
+
+  /// Returns the first UTC minute of `within` that has the phase `is_open`.
+  ///
+  /// The search goes through stretches of time. A stretch ends when the zone's offset changes, or when a dated range
+  /// begins or ends. The search advances in UTC and derives the local clock from UTC, so it never has to interpret a
+  /// local time that daylight saving time skips or repeats.
+  ///
+  /// Example: a Window in Europe/Berlin is open 02:00-02:30, and the search for an open minute starts on 2027-03-27 at
+  /// 12:00 UTC. The first stretch has the offset +01:00, and its last local minute is 01:59 on 28 March. The second
+  /// stretch has the offset +02:00, and begins at 03:00 local time. So the Window does not open on 28 March, and the
+  /// result is 02:00 local time on 29 March, which is 00:00 UTC.
+  [[nodiscard]] std::optional<Minute> first_minute_with(bool is_open, Span within) const {
+    for (Minute utc = within.first; utc < within.end;) {
+      const auto [offset, end_of_offset] = zone_->period_at(utc);
+      const Minute clock = utc + offset;
+      Minute length = std::min(within.end, end_of_offset.value_or(never)) - utc;
+      Reach reach{.open = clock, .closed = clock};
+      for (const auto& [span, closes] : dated_) {
+        if (span.end <= clock) continue;
+        const bool has_begun = span.first <= clock;
+        length = std::min(length, (has_begun ? span.end : span.first) - clock);
+        if (has_begun) reach.extend(closes, span.end);
+      }
+      const Span stretch{clock, clock + std::min(length, recurrence_)};
+      if (const auto found = first_clock_with(is_open, stretch, reach)) return *found - offset;
+      utc += length;
+    }
+    return std::nullopt;
+  }
+
+ private:
+  struct DatedRange {
+    Span span;
+    bool closes = false;
+  };
+  struct RecurringRange {
+    const Recurring* times = nullptr;
+    bool closes = false;
+  };
+
+  /// The latest ends of the spans that have begun.
+  struct Reach {
+    Minute open = 0;
+    Minute closed = 0;
+
+    void extend(bool closes, Minute end) {
+      Minute& latest = closes ? closed : open;
+      latest = std::max(latest, end);
+    }
+    /// Returns the first minute from `clock` on that has this phase, if no further span begins.
+    [[nodiscard]] Minute first_with(bool is_open, Minute clock) const {
+      if (!is_open) return closed > clock ? clock : std::max(clock, open);
+      return std::max(clock, closed) < open ? std::max(clock, closed) : never;
+    }
+  };
+
+  void add(const Range& range, bool closes) {
+    if (range.dated) dated_.push_back({*range.dated, closes});
+    for (const Recurring& times : range.recurring) {
+      recurring_.push_back({&times, closes});
+      if (!times.days.is_weekly()) recurrence_ = longest_recurrence;
+    }
+  }
+
+  /// Visits the recurring spans in the order of their beginnings.
+  /// Invariant: no minute of the stretch before `clock` has the phase, and all spans in `reach` have begun by `clock`.
+  [[nodiscard]] std::optional<Minute> first_clock_with(bool is_open, Span stretch, Reach reach) const {
+    if (is_open && reach.closed >= stretch.end) return std::nullopt;
+    Minute clock = stretch.first;
+    for (Minute day = start_of_day(clock) - longest_span; day < stretch.end; day += minutes_per_day) {
+      const Date date = date_at(day);
+      for (const auto& [times, closes] : recurring_) {
+        if (!times->days.has(date)) continue;
+        const Minute first = day + times->span.first;
+        if (const Minute found = reach.first_with(is_open, clock); found < std::min(first, stretch.end)) return found;
+        clock = std::max(clock, first);
+        reach.extend(closes, day + times->span.end);
+      }
+      if (reach.first_with(is_open, clock) < day + minutes_per_day) break;
+    }
+    const Minute found = reach.first_with(is_open, clock);
+    return found < stretch.end ? std::optional(found) : std::nullopt;
+  }
+
+  const Zone* zone_;
+  std::vector<DatedRange> dated_;
+  std::vector<RecurringRange> recurring_;  // by the time of day at which they begin
+  Minute recurrence_ = minutes_per_week;   // a stretch that lacks a phase for so long lacks it for good
+};
+
+std::optional<Time> first_time_with(const Search& search, Time from, bool is_open) {
+  const auto minute = search.first_minute_with(is_open, {from / micros_per_minute, never});
   if (!minute) return std::nullopt;
   return std::max(from, *minute * micros_per_minute);
 }
@@ -93,19 +137,31 @@ const Override* override_at(const Schedule& schedule, Time time) {
 }
 
 Phase phase_at(const Schedule& schedule, Time now) {
+  const Search search(*schedule.zone, schedule.open, schedule.closed);
   const Override* applying = override_at(schedule, now);
   if (applying == nullptr) {
-    const Minute utc = now / micros_per_minute;
-    const Minute clock = utc + schedule.zone->period_at(utc).offset;
-    const bool is_open = is_in(open_minutes(schedule, clock), clock);
-    return {.is_open = is_open, .until = first_time_with(schedule, now, !is_open), .end_of_override = {}};
+    const bool is_open = search.is_open_at(now / micros_per_minute);
+    return {.is_open = is_open, .until = first_time_with(search, now, !is_open), .end_of_override = {}};
   }
   Phase phase{.is_open = applying->is_open, .is_overridden = true, .until = {}, .end_of_override = applying->until};
   if (!applying->until) return phase;
   // Only a freeze can follow an override, and only after an opening. The ranges may instead continue the same phase.
   const bool is_frozen_next = override_at(schedule, *applying->until) != nullptr;
-  phase.until = is_frozen_next ? applying->until : first_time_with(schedule, *applying->until, !phase.is_open);
+  phase.until = is_frozen_next ? applying->until : first_time_with(search, *applying->until, !phase.is_open);
   return phase;
+}
+
+Note note_at(const Schedule& schedule, const Phase& phase, Time now) {
+  if (const Override* applying = override_at(schedule, now)) return {applying->note, std::nullopt};
+  const auto has_note = [](const Range& range) { return !range.note.empty(); };
+  if (phase.is_open || std::ranges::none_of(schedule.closed, has_note)) return {};
+  const auto opening = first_time_with(Search(*schedule.zone, schedule.open, {}), now, /*is_open=*/true);
+  if (!opening || opening == phase.until) return {};
+  const auto prevents = std::ranges::find_if(schedule.closed, [&](const Range& range) {
+    return has_note(range) && Search(*schedule.zone, {&range, 1}, {}).is_open_at(*opening / micros_per_minute);
+  });
+  if (prevents == schedule.closed.end()) return {};
+  return {prevents->note, first_time_with(Search(*schedule.zone, {&*prevents, 1}, {}), *opening, /*is_open=*/false)};
 }
 
 }  // namespace konductor::window

@@ -4,13 +4,16 @@
 #include "window/zones.hpp"
 
 #include <optional>
+#include <string>
+#include <vector>
 
 namespace konductor::window {
 
 struct Override {
   bool is_open = false;
   std::optional<Time> until;  // absent: it applies until somebody removes it
-  bool operator!=(const Override& other) const { return is_open != other.is_open || until != other.until; }
+  std::string note;
+  bool operator==(const Override&) const = default;
 };
 
 /// A Window's spec and state. The Window is open whenever the local clock shows a time that is in `open` and not in
@@ -18,10 +21,11 @@ struct Override {
 /// twice.
 struct Schedule {
   const Zone* zone = nullptr;
-  Ranges open;
-  Ranges closed;
+  std::vector<Range> open;
+  std::vector<Range> closed;
   std::optional<Override> overridden;
-  std::optional<Override> freeze;  // the last closing override, which applies again when `overridden` has expired
+  std::optional<Override> freeze;    // the last closing override, which applies again when `overridden` has expired
+  std::vector<std::string> remarks;  // on the parts of the spec that their author may misunderstand
 };
 
 /// What a Window is at one time.
@@ -40,5 +44,14 @@ struct Phase {
 [[nodiscard]] const Override* override_at(const Schedule& schedule, Time time);
 
 [[nodiscard]] Phase phase_at(const Schedule& schedule, Time now);
+
+/// The words of the Window's owner on why it has its phase.
+struct Note {
+  std::string text;           // may be empty
+  std::optional<Time> until;  // another note may apply then, although the phase stays
+};
+
+/// Returns the note of the override, or of the range in `closed` that prevents the next opening.
+[[nodiscard]] Note note_at(const Schedule& schedule, const Phase& phase, Time now);
 
 }  // namespace konductor::window

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdlib>
 #include <iterator>
 #include <string>
 
@@ -39,6 +40,21 @@ OffsetPeriod Zone::period_at(Minute utc) const {
   OffsetPeriod period{std::prev(next)->minutes, std::nullopt};
   if (next != last) period.end = next->since;
   return period;
+}
+
+std::string Zone::local_time(Time time) const {
+  return to_rfc3339(time, period_at(time / micros_per_minute).offset);
+}
+
+std::optional<std::string> Zone::find_remark() const {
+  const std::string_view own_name = name;
+  const Minute offset = period_at(0).offset;
+  const bool has_inverted_sign = own_name.starts_with("Etc/GMT") && offset != 0;
+  if (!has_inverted_sign && plugin::one_of("EST MST GMT", own_name).empty()) return std::nullopt;
+  const std::string distance = std::to_string(std::abs(offset) / 60) + (offset < 0 ? "h behind UTC" : "h ahead of UTC");
+  return "is " + (offset == 0 ? "UTC" : distance) + " all year, without daylight saving time" +
+         (has_inverted_sign ? ". The sign in such a name is the opposite of the offset" : "") +
+         ". For the local time of a place, write a region and a city, such as America/New_York";
 }
 
 const Zone* find_zone(std::string_view name) {

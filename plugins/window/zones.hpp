@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 
 /// The time zones of the IANA database, from 2020 to the end of `last_year`.
@@ -27,6 +28,10 @@ struct Zone {
   std::uint16_t offset_count;
 
   [[nodiscard]] OffsetPeriod period_at(Minute utc) const;
+  /// Formats a time in RFC 3339, as the zone's clock shows it.
+  [[nodiscard]] std::string local_time(Time time) const;
+  /// Returns a sentence without its subject, if people may expect something else of the zone's name.
+  [[nodiscard]] std::optional<std::string> find_remark() const;
 };
 
 /// Returns the zone with this name in any letter case, or null.

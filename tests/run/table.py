@@ -23,7 +23,7 @@ has_conda = subprocess.run([ROOT / "packaging/setup", "--path", "conda"], check=
 conda = "" if has_conda else "micromamba, mamba or conda"
 
 # What rows need first: see Stages.provide().
-PROGRAMS = "plugin-api/all operator/all plugins/all kondctl/all tests/plugins/all sim_differential_script"  # what tests on real servers run
+PROGRAMS = "plugin-api/all operator/all plugins/all kondctl/all tests/plugins/all sim_differential_script window_phases"  # what tests on real servers run
 BUILD_PROGRAMS = f"build dev {PROGRAMS}"
 BINARIES = "tests/cluster/cluster binaries"
 SERVERS = ["setup --test", BUILD_PROGRAMS, BINARIES]

@@ -28,6 +28,11 @@ class Question {
   [[nodiscard]] bool has_claims() const noexcept { return question_->has_claims != 0; }
   [[nodiscard]] const JsonObject& status() const noexcept { return status_; }
   [[nodiscard]] std::string_view value() const noexcept { return view(question_->value); }
+  /// Is empty with a host before ABI minor 7.
+  [[nodiscard]] std::string_view typed_time() const noexcept {
+    const bool has_member = question_->struct_size > offsetof(konductor_question, typed_time);
+    return has_member ? view(question_->typed_time) : std::string_view();
+  }
 
   /// Returns the value as a number from 1, or nothing if it is something else. No value means 1.
   [[nodiscard]] std::optional<std::int64_t> wanted_count() const {
@@ -90,6 +95,10 @@ class Facts {
   }
   void changes_at(std::int64_t time) const noexcept { sink_->changes_at(sink_->context, time); }
   void remark(std::string_view text) const noexcept { sink_->remark(sink_->context, str(text)); }
+  /// Call this only if Question::typed_time() is not empty.
+  void typed_time(std::string_view time, std::string_view problem = {}) const noexcept {
+    sink_->typed_time(sink_->context, str(time), str(problem));
+  }
 
  private:
   const konductor_facts_sink* sink_;

@@ -181,7 +181,7 @@ inline Description World::described(std::string_view value, bool has_claims) con
                         [](auto* test_claim) { return test_claim->holds(); });
   const konductor_facts_sink sink = recorder.sink();
   const auto call = [&](const konductor_input& input) {
-    const konductor_question question{sizeof(question), has_claims ? 1 : 0, &input, str(status), str(value)};
+    const konductor_question question{sizeof(question), has_claims ? 1 : 0, &input, str(status), str(value), {}};
     return detail::facts_of(*kind_).describe(&question, &sink);
   };
   recorder.description.is_understood = with_input(recorder.claims, call) == 0;

@@ -12,11 +12,12 @@ PAGE = (ROOT / "docs/kinds/window.md").read_text()
 def test_the_window_of_the_page_opens_and_closes_by_hand(world, operator, ns):
     def run_from_page(start, expect=0):
         [line] = [line for line in PAGE.splitlines() if line.startswith(f"$ kondctl window {start} ")]
-        words = shlex.split(line.partition(" && ")[0].replace("2027-12-22", "2099-12-22"))[2:]
+        words = shlex.split(line.partition(" && ")[0])[2:]
         done = kondctl(world, ns, *words, expect=expect)
         return done.stdout + done.stderr
 
     assert "may be open at once" in run_from_page("pass", expect=4)
+    assert "it is " in run_from_page("create")
     world.api.create(ns, "windows", yaml.safe_load(first_block(PAGE, "yaml")))
     run_from_page("close")
     assert "until somebody removes its override" in run_from_page("pass", expect=3)

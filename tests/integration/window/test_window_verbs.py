@@ -1,9 +1,10 @@
 """The verbs that write a Window, and `kondctl plugin verify` for kinds that close."""
 import time
+from datetime import datetime
 
 import pytest
 from harness.windows import Window, rfc3339
-from harness.world import BUILD, Operator, World
+from harness.world import BUILD, Operator, World, wait_for
 
 
 def test_override_never_inherits_an_end(world: World, ns: str, operator: Operator) -> None:
@@ -39,6 +40,35 @@ def test_freeze_continues_after_a_hotfix_and_a_restart(world: World, ns: str, op
     assert not window.get()["status"].get("state")
 
 
+def test_until_is_read_in_the_zone_of_the_window_and_waiters_see_the_note(world: World, ns: str, operator: Operator) -> None:
+    window, note = Window(world, ns).create(timeZone="Asia/Kolkata"), 'INC-7: "db" $(is) down \N{FIRE}'
+    assert "override.until 2090-01-13T00:00:00+05:30" in window.kondctl("close", "--until=2090-01-12", "--note", note).stdout
+    window.shows("Closed")
+    assert note in window.kondctl("pass", expect=3).stderr
+    assert note in window.kondctl("status").stdout
+    assert note in world.kondctl("why", "window/w", "-n", ns).stdout
+    window.kondctl("close", "--until=2h")
+    override = window.get()["spec"]["override"]
+    assert abs(datetime.fromisoformat(override["until"]).timestamp() - time.time() - 7200) < 600 and "note" not in override
+
+
+def test_a_remark_reaches_the_user_of_kubectl_as_an_event(world: World, ns: str, operator: Operator) -> None:
+    Window(world, ns).create(open=["day 31"])
+    wait_for("the remark", lambda: "has no day 31" in world.kubectl("get", "events", "-n", ns).stdout)
+
+
+@pytest.mark.parametrize(("words", "code", "said"), [
+    ("window --closed=2100-01-01", 2, "from 1970 to 2099"),
+    ("window --closed=2027-12-20/2027-01-03", 2, "its last date is before its first date"),
+    ("window --time-zone=EST", 0, "5h behind UTC"),
+    ("gate --for=job/", 2, "job/"),
+])
+def test_client_dry_run_asks_the_plugin(world: World, words: str, code: int, said: str) -> None:
+    kind, flag = words.split()
+    done = world.kondctl(kind, "create", "w", flag, "--dry-run=client", "-o", "yaml", kubeconfig=world.dir / "none")
+    assert (done.returncode, bool(done.stdout)) == (code, code == 0) and said in done.stderr, done.stderr
+
+
 def test_comma_does_not_split_a_range(world: World, ns: str) -> None:
     window = Window(world, ns)
     window.kondctl("create", "--open", "Sat,Sun", "--open=Mon,Wed 22:00-06:00", "--time-zone=Europe/Berlin")
@@ -48,7 +78,7 @@ def test_comma_does_not_split_a_range(world: World, ns: str) -> None:
 
 
 @pytest.mark.parametrize(("words", "cause"), [
-    (("open", "--until=18:00"), '--until "18:00" is not a time in RFC 3339. Write the date, the time and the zone, such as 2'),
+    (("open", "--until=tonight"), '--until "tonight" is not a valid time. Write it like 2h, 18:00'),
     (("close", "--until=2020-01-01T00:00:00Z"), "has passed"),
     (("close", "--until=2200-01-01T00:00:00Z"), "before the year 2100"),
     (("set", "--time-zone=Europe/Berln"), "Did you mean Europe/Berlin?"),

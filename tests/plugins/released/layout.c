@@ -275,12 +275,13 @@ SIZE(extension, 24);
 MEMBER(extension, name, 0, 16);
 MEMBER(extension, data, 16, 8);
 
-SIZE(question, 48);
+SIZE(question, 64);
 MEMBER(question, struct_size, 0, 4);
 MEMBER(question, has_claims, 4, 4);
 MEMBER(question, input, 8, 8);
 MEMBER(question, status, 16, 16);
 MEMBER(question, value, 32, 16);
+MEMBER(question, typed_time, 48, 16);
 
 SIZE(dependency, 144);
 MEMBER(dependency, struct_size, 0, 4);
@@ -296,7 +297,7 @@ MEMBER(dependency, message, 120, 16);
 MEMBER(dependency, needs_no_run, 136, 4);
 MEMBER(dependency, reserved, 140, 4);
 
-SIZE(facts_sink, 64);
+SIZE(facts_sink, 72);
 MEMBER(facts_sink, struct_size, 0, 4);
 MEMBER(facts_sink, reserved, 4, 4);
 MEMBER(facts_sink, context, 8, 8);
@@ -306,6 +307,7 @@ MEMBER(facts_sink, blocked, 32, 8);
 MEMBER(facts_sink, dependency, 40, 8);
 MEMBER(facts_sink, changes_at, 48, 8);
 MEMBER(facts_sink, remark, 56, 8);
+MEMBER(facts_sink, typed_time, 64, 8);
 
 SIZE(facts, 64);
 MEMBER(facts, struct_size, 0, 4);

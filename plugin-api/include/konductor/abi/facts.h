@@ -31,6 +31,7 @@ typedef struct konductor_question {
   const konductor_input* input; /* nothing is observed; `max_grants`, `created` and each `deadline` may be 0 */
   konductor_str status;         /* the stored JSON object; any field may be missing */
   konductor_str value;          /* the awaited value, as in KIND/NAME=VALUE; may be absent */
+  konductor_str typed_time;     /* since minor 7, and usually absent: see `typed_time` of the sink */
 } konductor_question;
 
 typedef int32_t konductor_progress;
@@ -81,6 +82,10 @@ typedef struct konductor_facts_sink {
   /* Explains the spec to its author: `kondctl KIND create` and `set` print it. The host keeps the first
    * KONDUCTOR_MOST_REMARKS. */
   void (*remark)(void* context, konductor_str text) KONDUCTOR_NOEXCEPT;
+  /* Since minor 7. kondctl asks a kind with KONDUCTOR_CLOSES what the value of a flag "until" means, such as "18:00",
+   * and stores the answer. Give either `time` in RFC 3339, or the `problem`, as a sentence without its subject.
+   * kondctl uses no other fact of that call. Without an answer, the value must be RFC 3339 itself. */
+  void (*typed_time)(void* context, konductor_str time, konductor_str problem) KONDUCTOR_NOEXCEPT;
 } konductor_facts_sink;
 
 /* Returns 0, or anything else if the spec or the state cannot be understood. It is as pure and as quick as decide, and

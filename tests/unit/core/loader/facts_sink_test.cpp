@@ -33,7 +33,7 @@ Result<Facts> stating(const Statement& statement) {
     current(plugin::Facts(*sink));
     return 0;
   };
-  return read_facts(write_facts(collect_facts(describe, {sizeof(konductor_question), 1, &input, {}, {}})),
+  return read_facts(write_facts(collect_facts(describe, {sizeof(konductor_question), 1, &input, {}, {}, {}})),
                     claims.size());
 }
 

@@ -1,4 +1,4 @@
-// For against_zoneinfo.py. Reads lines "SECONDS SPEC", and prints for each the phase at that time and its next change.
+// For tests in Python. Reads lines "SECONDS SPEC", and prints for each the phase at that time and its next change.
 #include "window/codec.hpp"
 
 #include <iostream>

@@ -1,5 +1,6 @@
 #include "tests/unit/plugins/built_kind.hpp"
 #include "window/codec.hpp"
+#include "window/until.hpp"
 
 #include <konductor/json.hpp>
 #include <konductor/testing.hpp>
@@ -53,6 +54,25 @@ TEST(WindowRange, ends_as_the_manual_says) {
       {"Mon 00:00-Sun 24:00", "open until never"},
       {"2027-01-06", "open until 2027-01-07T00:00:00Z"},
       {"2026-12-20 - 2027-01-06", "open until 2027-01-07T00:00:00Z"},
+      {"Wed 12:00-23:59", "open until 2027-01-07T00:00:00Z"},
+      {"00:00:00-23:59:59", "open until never"},
+      {"Mon 00:00-Sun 23:59", "open until never"},
+      {"2027-01-06 00:00/2027-01-07 23:59", "open until 2027-01-08T00:00:00Z"},
+      {"third Sat 02:00-06:00", "closed until 2027-01-16T02:00:00Z"},
+      {"last Fri", "closed until 2027-01-29T00:00:00Z"},
+      {"first Mon 22:00-Thu 06:00", "open until 2027-01-07T06:00:00Z"},
+      {"Sat day 12-18", "closed until 2027-01-16T00:00:00Z"},
+      {"fourth Thu of Nov", "closed until 2027-11-25T00:00:00Z"},
+      {"fifth Sat of Feb", "closed until 2048-02-29T00:00:00Z"},
+      {"day 1", "closed until 2027-02-01T00:00:00Z"},
+      {"day 28-6", "open until 2027-01-07T00:00:00Z"},
+      {"day 1-31", "open until never"},
+      {"last day of Feb", "closed until 2027-02-28T00:00:00Z"},
+      {"Dec 24-Jan 2", "closed until 2027-12-24T00:00:00Z"},
+      {"Dec 24 12:00-Jan 6 13:00", "open until 2027-01-06T13:00:00Z"},
+      {"Jan 1-3,6 # a note", "open until 2027-01-07T00:00:00Z"},
+      {"Nov-Feb", "open until 2027-03-01T00:00:00Z"},
+      {"Feb 29", "closed until 2028-02-29T00:00:00Z"},
       {"2099-12-31", "closed until 2099-12-31T00:00:00Z"},
       {"2026-12-20/2027-01-05", "closed until never"}};
   for (const auto& [range, expected] : cases) EXPECT_EQ(phase_text(spec_with_range(range)), expected) << range;
@@ -64,10 +84,24 @@ TEST(WindowRange, is_refused_with_its_cause_and_an_example) {
       {"weekdays", "a day of the week must stand at \"weekdays\""},
       {"Mo-Fr", "a day of the week"},
       {"Mon 9-17", "a time such as 9:00 or 17:30 must stand at \"9-17\""},
-      {"0 22 * * 1-5", "a time such as"},
-      {"24.12.2027", "2027-12-20/2028-01-03"},
+      {"09-17", "a time such as 9:00, or a date such as Sep 17"},
+      {"0 22 * * 1-5", "cron expressions are not supported"},
+      {"24.12.2027", "a date has the form 2027-12-24"},
+      {"11/26/2037", "a date has the form 2027-12-24"},
+      {"24-12-2027", "a date has the form 2027-12-24"},
+      {"Dec 24, 2027", "a date has the form 2027-12-24"},
+      {"Mon 9:00-17:00 Europe/Berlin", "the field timeZone"},
+      {"9:00 PST-17:00 PST", "the field timeZone"},
+      {"Sat UTC+2", "the field timeZone"},
+      {"day 32", "a number from 1 to 31"},
+      {"day 31 of Apr,Jun", "these months have no such day"},
+      {"Feb 30", "that month has no day 30"},
+      {"Dec 24-2", "its last date is before its first date"},
+      {"Dec 9:00-Jan 2 9:00", "exactly one date"},
+      {"9:00:30-10:00", "leave out the seconds"},
+      {"# a note", "it is empty"},
       {"Mon 9:00", "a dash and a second time is missing"},
-      {"9:00am-5:00pm", "a dash and a second time must stand at \"am-5:00pm\""},
+      {"9:00am-5:00pm", "times have 24 hours"},
       {"9:00-25:00", "25:00 is not a time"},
       {"9:60-10:00", "9:60 is not a time"},
       {"24:00-06:00", "cannot begin at 24:00"},
@@ -80,11 +114,73 @@ TEST(WindowRange, is_refused_with_its_cause_and_an_example) {
       {"2100-01-01", "from 1970 to 2099"},
       {"2028-01-03/2027-12-20", "its last date is before its first date"},
       {"2027-12-24 18:00/2027-12-24 12:00", "its end is not after its beginning"},
-      {"2027-12-24T12:00Z/2027-12-27T12:00Z", "must stand at \"z/"}};
+      {"2027-12-24T12:00Z/2027-12-27T12:00Z", "the field timeZone"}};
   for (const auto& [range, cause] : cases) {
     EXPECT_THAT(phase_text(spec_with_range(range)), HasSubstr(cause)) << range;
     EXPECT_THAT(phase_text(spec_with_range(range)), HasSubstr("Write it like")) << range;
   }
+}
+
+TEST(WindowSpec, gets_a_remark_only_if_it_may_be_misunderstood) {
+  const auto remarks = [](const std::string& spec) { return std::get<Schedule>(parse_spec(spec)).remarks; };
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {spec_with_range("day 31"), "skips each month that has no day 31"},
+      {spec_with_range("day 1,29-30"), "skips each month that has no day 29"},
+      {spec_with_range("fifth Sat"), "only four such days"},
+      {spec_with_range("Feb 29"), "only in leap years"},
+      {spec_with_range("Sat 9:00-5:00"), "If you mean the afternoon, write 17:00"},
+      {R"({"timeZone": "est"})", "is 5h behind UTC all year"},
+      {R"({"timeZone": "Etc/GMT+2"})", "is 2h behind UTC all year, without daylight saving time. The sign"}};
+  for (const auto& [spec, remark] : cases) EXPECT_THAT(remarks(spec), testing::ElementsAre(HasSubstr(remark))) << spec;
+  for (const char* range :
+       {"day 25-31", "day 30-2", "day 31 of Dec", "last Sat", "Feb 20-29", "22:00-06:00", "9:00-0:00"})
+    EXPECT_THAT(remarks(spec_with_range(range)), testing::IsEmpty()) << range;
+  for (const char* zone : {"UTC", "Etc/GMT", "CET", "Europe/London"})
+    EXPECT_THAT(remarks(JsonWriter().string("timeZone", zone).text()), testing::IsEmpty()) << zone;
+}
+
+TEST(WindowUntil, is_read_in_the_zone_of_the_window) {
+  const struct {
+    const char* now;
+    const char* typed;
+    const char* result;
+  } rows[] = {{"2027-01-06T12:00:00Z", "2h", "2027-01-06T15:00:00+01:00"},
+              {"2027-01-06T12:00:00Z", " 1d12h\n", "2027-01-08T01:00:00+01:00"},
+              {"2027-01-06T12:00:00Z", "18:00", "2027-01-06T18:00:00+01:00"},
+              {"2027-01-06T12:00:30Z", "13:00", "2027-01-07T13:00:00+01:00"},
+              {"2027-01-06T23:30:00Z", "23:59", "2027-01-08T00:00:00+01:00"},
+              {"2027-01-06T12:00:00Z", "2027-01-12", "2027-01-13T00:00:00+01:00"},
+              {"2027-01-06T12:00:00Z", "2027-07-12T8:00", "2027-07-12T08:00:00+02:00"},
+              {"2027-01-06T12:00:00Z", "2027-07-12T08:00:00Z", "2027-07-12T08:00:00Z"},
+              {"2027-03-27T12:00:00Z", "02:30", "2027-03-28T03:00:00+02:00"},  // the hour is skipped
+              {"2027-10-31T00:10:00Z", "02:30", "2027-10-31T02:30:00+02:00"},
+              {"2027-10-31T00:40:00Z", "02:30", "2027-10-31T02:30:00+01:00"},  // the hour is repeated
+              {"2027-01-06T12:00:00Z", "18", "refused"},
+              {"2027-01-06T12:00:00Z", "6:00pm", "refused"},
+              {"2027-01-06T12:00:00Z", "18:00 UTC", "refused"},
+              {"2027-01-06T12:00:00Z", "2027-02-30", "refused"}};
+  for (const auto& [now, typed, result] : rows)
+    EXPECT_EQ(read_until(typed, find_zone("Europe/Berlin"), at(now)).value_or("refused"), result) << typed;
+  EXPECT_EQ(read_until("2h", nullptr, at("2027-01-06T12:00:00Z")), "2027-01-06T14:00:00Z");
+  EXPECT_THAT(read_until("18:00", nullptr, 0).error_or(""), HasSubstr("timeZone"));
+}
+
+TEST(WindowDecision, shows_the_note_of_what_keeps_it_closed) {
+  plugin::testing::World world(kind_test::built_kind("window"));
+  const auto message = [&world](const std::string& now, const std::string& more = "") {
+    world.now = at(now + ":00Z");
+    world.spec =
+        R"({"open": ["22:00-06:00 # nights"], "closed": ["12:00-13:00 # lunch", "Dec 24-25 # holidays"])" + more + "}";
+    return world.step().conditions.at("Open").message;
+  };
+  EXPECT_EQ(message("2027-12-23T12:30"), "it is closed until 2027-12-23T22:00:00Z");
+  EXPECT_EQ(message("2027-12-23T23:00"), "it is open until 2027-12-24T00:00:00Z");
+  EXPECT_EQ(message("2027-12-24T12:30"), "it is closed until 2027-12-26T00:00:00Z (holidays)");
+  const std::string frozen = "it is closed until somebody removes its override (INC-7)";
+  EXPECT_EQ(message("2027-12-27T10:00", R"(, "override": {"phase": "Closed", "note": "INC-7"})"), frozen);
+  const std::string hotfix = R"(, "override": {"phase": "Open", "until": "2027-12-27T11:00:00Z", "note": "hotfix"})";
+  EXPECT_THAT(message("2027-12-27T10:00", hotfix), testing::EndsWith("(hotfix)"));
+  EXPECT_EQ(message("2027-12-27T11:00", hotfix), frozen);
 }
 
 TEST(WindowZone, is_found_in_any_letter_case_and_suggested_if_misspelled) {
