@@ -3,6 +3,7 @@ package plugin
 import (
 	"bytes"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"math"
@@ -28,10 +29,10 @@ func (c caller[Spec, Fields, State, Status]) read(in *host.Input) (*Primitive[Sp
 		Namespace: in.Namespace, Name: in.Name, UID: in.UID, Created: in.Created, Now: in.Now,
 		FailuresInARow: in.FailuresInARow, Claims: make([]Claim[Fields], len(in.Claims)),
 	}
-	if err := decode("spec", in.Spec, &p.Spec); err != nil {
+	if err := decode("spec", in.Spec, &p.Spec, json.DefaultOptionsV1()); err != nil {
 		return nil, err
 	}
-	if err := decode("state", in.State, &p.State); err != nil {
+	if err := decode("state", in.State, &p.State, schema.StateOptions); err != nil {
 		return nil, explainRounding(err)
 	}
 	for i, from := range in.Claims {
@@ -53,7 +54,7 @@ func (c caller[Spec, Fields, State, Status]) decide(in *host.Input) (_ *host.Pla
 	if err != nil {
 		return nil, err
 	}
-	before, err := encode("state", &p.State)
+	before, err := encode("state", &p.State, schema.StateOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +62,7 @@ func (c caller[Spec, Fields, State, Status]) decide(in *host.Input) (_ *host.Pla
 	if err := c.kind.Decide(p, &d); err != nil {
 		return nil, err
 	}
-	state, err := encode("state", &p.State)
+	state, err := encode("state", &p.State, schema.StateOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +74,7 @@ func (c caller[Spec, Fields, State, Status]) decide(in *host.Input) (_ *host.Pla
 			d.Warning(stateRoundedReason, warning)
 		}
 	}
-	status, err := encode("status", &p.Status)
+	status, err := encode("status", &p.Status, json.DefaultOptionsV1())
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +93,7 @@ func (c caller[Spec, Fields, State, Status]) describe(question *host.Question) (
 	if err != nil {
 		return nil, err
 	}
-	if err := decode("status", question.Status, &p.Status); err != nil {
+	if err := decode("status", question.Status, &p.Status, json.DefaultOptionsV1()); err != nil {
 		return nil, err
 	}
 	f := Facts{HasClaims: question.HasClaims, Value: question.Value, now: question.Now}
@@ -102,11 +103,11 @@ func (c caller[Spec, Fields, State, Status]) describe(question *host.Question) (
 	return &f.stated, nil
 }
 
-func decode(what string, text []byte, into any) error {
+func decode(what string, text []byte, into any, options json.Options) error {
 	if len(text) == 0 {
 		return nil
 	}
-	if err := json.Unmarshal(text, into); err != nil {
+	if err := jsonv2.Unmarshal(text, into, options); err != nil {
 		return fmt.Errorf("cannot read the %s: %w", what, err)
 	}
 	return nil
@@ -126,8 +127,8 @@ func explainRounding(err error) error {
 	return fmt.Errorf("%w. The API server rounds an integer that does not fit into an int64. %s", err, host.RoundingAdvice)
 }
 
-func encode(what string, value any) ([]byte, error) {
-	text, err := json.Marshal(value)
+func encode(what string, value any, options json.Options) ([]byte, error) {
+	text, err := jsonv2.Marshal(value, options)
 	if err != nil {
 		return nil, fmt.Errorf("cannot write the %s: %w", what, err)
 	}

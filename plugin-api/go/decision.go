@@ -14,7 +14,7 @@ type Primitive[Spec, Fields, State, Status any] struct {
 	Now  time.Time
 	Spec Spec
 	// State is the zero value at first. The host stores Decide's changes in the same write as its grants.
-	// The API server rounds an integer that does not fit into an int64, so give a uint64 hash the tag json:"NAME,string".
+	// A uint64 that does not fit into an int64 is stored as a string, because the API server would round the number.
 	State State
 	// Status is the zero value in Decide, which fills it in as it is after the grants. Describe sees the stored one.
 	Status Status

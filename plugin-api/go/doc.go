@@ -26,9 +26,6 @@
 //
 // The host adds the common fields, such as ttl, holder and conditions.
 //
-// The API server rounds integers that do not fit into an int64. To keep a uint64 hash in State, give its field the tag
-// json:"NAME,string".
-//
 // # What needs C or C++
 //
 // This package does not support:

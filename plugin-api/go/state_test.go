@@ -3,6 +3,7 @@ package plugin_test
 import (
 	"fmt"
 	"math"
+	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -15,16 +16,46 @@ import (
 
 type none = struct{}
 
+// A plainNumber has its own encoding, so it stays a number however large it is.
+type plainNumber uint64
+
+func (n plainNumber) MarshalJSON() ([]byte, error) { return fmt.Append(nil, uint64(n)), nil }
+
 type hashed struct {
-	Hash uint64 `json:"hash"`
+	Hash plainNumber `json:"hash"`
 }
 
 func kindThatStores(next func(stored uint64) uint64) plugin.Kind[none, none, hashed, none] {
 	return plugin.Kind[none, none, hashed, none]{Group: "example.com", Primitive: plugin.Resource{Kind: "Cache"},
 		Decide: func(p *plugin.Primitive[none, none, hashed, none], _ *plugin.Decision) error {
-			p.State.Hash = next(p.State.Hash)
+			p.State.Hash = plainNumber(next(uint64(p.State.Hash)))
 			return nil
 		}}
+}
+
+func TestLargeUint64SurvivesTheAPIServer(t *testing.T) {
+	type id uint64
+	type state struct {
+		Small, Large uint64
+		Named        *id
+		Tagged       uint64 `json:",string"`
+		ByKey        map[uint64][]uint
+		Digits       string
+	}
+	want := state{7, math.MaxUint64, new(id(math.MaxInt64 + 2)), math.MaxUint64,
+		map[uint64][]uint{1: {2}, math.MaxUint64: {math.MaxUint64}}, "18446744073709551615"}
+	world := plugintest.New(t, plugin.Kind[none, none, state, none]{Group: "example.com", Primitive: plugin.Resource{Kind: "Cache"},
+		Decide: func(p *plugin.Primitive[none, none, state, none], _ *plugin.Decision) error {
+			if p.State.Small != 0 && !reflect.DeepEqual(p.State, want) {
+				t.Errorf("Decide reads %+v", p.State)
+			}
+			p.State = want
+			return nil
+		}}, none{})
+	world.Settle()
+	if !reflect.DeepEqual(world.State, want) || len(world.Events) > 0 {
+		t.Errorf("the state is %+v, and the Events are %v", world.State, world.Events)
+	}
 }
 
 // The stored integers are those that Kubernetes 1.34 returned.
@@ -51,7 +82,7 @@ func TestKindThatWorksWithARoundedIntegerOnlyWarns(t *testing.T) {
 	for hash, wantsWarning := range map[uint64]bool{math.MaxInt64: false, math.MaxInt64 + 2: true} {
 		world := plugintest.New(t, kindThatStores(func(stored uint64) uint64 { return max(stored, hash) }), none{})
 		world.Settle()
-		if slices.Contains(world.Events, "StateRounded") != wantsWarning || (world.State.Hash != hash) != wantsWarning {
+		if slices.Contains(world.Events, "StateRounded") != wantsWarning || (uint64(world.State.Hash) != hash) != wantsWarning {
 			t.Errorf("for %d the state is %v, and the Events are %v", hash, world.State, world.Events)
 		}
 	}

@@ -2,7 +2,7 @@
 cmake_minimum_required(VERSION 4.4)
 project(sequence LANGUAGES C)
 
-find_package(konductor-plugin-api 1.5 REQUIRED)
+find_package(konductor-plugin-api 1.7 REQUIRED)
 
 enable_testing()
 konductor_add_go_plugin(sequence)

@@ -12,7 +12,7 @@ if(KONDUCTOR_GIT)
   FetchContent_Declare(konductor GIT_REPOSITORY ${KONDUCTOR_GIT} GIT_TAG main) # better: the tag of a release
   FetchContent_MakeAvailable(konductor)
 else()
-  find_package(konductor-plugin-api 1.4 REQUIRED)
+  find_package(konductor-plugin-api 1.7 REQUIRED)
 endif()
 
 konductor_add_plugin(lantern SOURCES lantern.cpp)

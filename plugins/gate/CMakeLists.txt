@@ -1,7 +1,7 @@
 cmake_minimum_required(VERSION 4.4)
 project(gate LANGUAGES CXX) # entry.cpp has the version
 if(PROJECT_IS_TOP_LEVEL)
-  find_package(konductor-plugin-api 1.4 REQUIRED COMPONENTS official)
+  find_package(konductor-plugin-api 1.7 REQUIRED COMPONENTS official)
   find_package(nlohmann_json 3.11 REQUIRED)
 endif()
 

@@ -13,6 +13,7 @@ package plugintest
 import (
 	"cmp"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"reflect"
 	"slices"
 	"testing"
@@ -203,7 +204,7 @@ func (w *World[Spec, Fields, State, Status]) store(state []byte) {
 		w.t.Log(warning)
 	}
 	w.State = *new(State)
-	w.must(json.Unmarshal(stored, &w.State))
+	w.must(jsonv2.Unmarshal(stored, &w.State, schema.StateOptions))
 }
 
 func (w *World[Spec, Fields, State, Status]) apply(verdict host.Verdict, claim *Claim[Fields], isStateStored bool) {

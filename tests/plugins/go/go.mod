@@ -1,6 +1,6 @@
 module example.com/garage
 
-go 1.24.0
+go 1.27.0
 
 require konductor.io/plugin v0.0.0
 

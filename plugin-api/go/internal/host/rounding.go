@@ -11,7 +11,7 @@ import (
 
 // RoundingAdvice ends each message about an integer that the API server has rounded. The field must be a new one,
 // because a plugin that expects a string cannot read the number that existing objects have in the old field.
-const RoundingAdvice = `Change the plugin so that it stores the value as a string in a new field, for example with the tag json:"NAME,string"`
+const RoundingAdvice = "Change the plugin so that it stores the value in a new field, as a string or a uint64"
 
 // Stored returns a state as the API server returns it after a write. The server reads an integer that does not fit into
 // an int64 as a float64. If that changes an integer, the warning names the first such field; otherwise it is empty.
