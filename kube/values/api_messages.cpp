@@ -192,7 +192,8 @@ bool is_throttled_without_load(std::string_view body) {
 }
 
 bool is_unknown_path(std::string_view message) {
-  return message == "the server could not find the requested resource";
+  return message == "the server could not find the requested resource" ||
+         message == "404 page not found";  // the second since Kubernetes 1.38
 }
 
 bool is_about_security_context_constraints(std::string_view message) {

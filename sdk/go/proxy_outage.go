@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -26,6 +27,9 @@ type proxyOutage struct {
 
 func newProxyOutage() *proxyOutage { return &proxyOutage{servedTypes: map[string]bool{}} }
 
+// The API server has sent the second message since Kubernetes 1.38.
+var unknownPathMessages = []string{"the server could not find the requested resource", "404 page not found"}
+
 var typeInPath = regexp.MustCompile(`(/apis/[^/]+/[^/]+)(?:/namespaces/[^/]+)?(/[^/]+).*`)
 
 func typePath(path string) string { return typeInPath.ReplaceAllString(path, "$1$2") }
@@ -40,7 +44,7 @@ func (o *proxyOutage) record(path string, response *http.Response, status metav1
 	case response.StatusCode < http.StatusMultipleChoices:
 		o.servedTypes[typePath(path)] = true
 	case response.StatusCode == http.StatusNotFound && !namesObject(status):
-		hasOtherWords := status.Message != "" && status.Message != "the server could not find the requested resource"
+		hasOtherWords := status.Message != "" && !slices.Contains(unknownPathMessages, status.Message)
 		return o.auditIDPasses || o.servedTypes[typePath(path)] || hasOtherWords && len(o.servedTypes) > 0
 	}
 	return false

@@ -29,6 +29,7 @@ func TestWhich404IsOfAProxy(t *testing.T) {
 		"the object was deleted":  {stripped, answer{"namespaces/a/permits/q", 404, "", noObject}, false},
 		"no headers, same type":   {stripped, answer{"namespaces/a/permits/q", 404, "", page}, true},
 		"no headers, other type":  {stripped, answer{"namespaces/a/leases/q", 404, "", noType}, false},
+		"no headers, 1.38":        {stripped, answer{"namespaces/a/leases/q", 404, "", metav1.Status{Message: "404 page not found"}}, false},
 		"no headers, other words": {stripped, answer{"namespaces/a/leases/q", 404, "", noCluster}, true},
 	} {
 		outage, got := newProxyOutage(), false

@@ -30,6 +30,7 @@ class ProxyOutages : public testing::Test {
 TEST_F(ProxyOutages, are_known_before_a_success_only_by_their_words_or_by_controllers) {
   EXPECT_EQ(after_404(widget, bare_page).code, Errc::not_installed);
   EXPECT_NE(after_404(widget, bare_page).detail.find("perhaps from a proxy"), std::string::npos);
+  EXPECT_EQ(after_404(widget, R"({"kind":"Status","message":"404 page not found"})").code, Errc::not_installed);
   EXPECT_EQ(after_404(widget, no_cluster).code, Errc::unavailable);
   outage.suspect_from_start();
   EXPECT_EQ(after_404(widget, bare_page).code, Errc::unavailable);
