@@ -8,10 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <utility>
-#include <vector>
 
 namespace konductor::kondctl {
 
@@ -35,15 +32,6 @@ Drain drain_of(const json& primitive) {
   if (kube::find_path(primitive, "status.holders[0]") != nullptr) return Drain::has_holders;
   const json* paused = kube::condition_of(primitive, core::paused_condition);
   return paused != nullptr && kube::text_at(*paused, "status") == "True" ? Drain::complete : Drain::unconfirmed;
-}
-
-std::string remaining_holders(const json& primitive, std::size_t max_listed) {
-  std::vector<std::string> names;
-  if (const json* holders = kube::find_path(primitive, "status.holders"))
-    for (const json& one : *holders)
-      names.push_back(
-          kube::one_line(kube::unless_empty(kube::text_at(one, "holder")).value_or(kube::text_at(one, "name"))));
-  return fmt::format("{}{}", fmt::join(names, ", "), names.size() < max_listed ? "" : ", and perhaps more");
 }
 
 }  // namespace konductor::kondctl

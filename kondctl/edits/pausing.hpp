@@ -4,7 +4,6 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <cstddef>
 #include <string>
 
 /// The patches of `pause` and `resume`, and the wait for the last holder.
@@ -22,8 +21,5 @@ enum class Drain {
   resumed  // somebody has ended the pause
 };
 [[nodiscard]] Drain drain_of(const nlohmann::json& primitive);
-
-/// Returns the holders in the primitive's status, separated by commas. The status has at most `max_listed`.
-[[nodiscard]] std::string remaining_holders(const nlohmann::json& primitive, std::size_t max_listed);
 
 }  // namespace konductor::kondctl

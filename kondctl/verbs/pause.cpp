@@ -1,18 +1,24 @@
 // The verbs pause and resume.
 #include "core/decision/holder_lines.hpp"
 #include "kondctl/edits/pausing.hpp"
+#include "kondctl/protocol/machine/retry_delay.hpp"
 #include "kondctl/verbs/actions.hpp"
 #include "kondctl/verbs/edit_output.hpp"
 #include "kube/os/clock.hpp"
+#include "kube/values/json_fields.hpp"
+#include "kube/values/text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <random>
 #include <string>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace konductor::kondctl {
 namespace {
@@ -21,6 +27,7 @@ using nlohmann::json;
 
 constexpr kube::Duration first_poll = std::chrono::milliseconds{25};
 constexpr kube::Duration max_poll = std::chrono::seconds{1};
+constexpr kube::Duration note_after = std::chrono::milliseconds{750};  // an operator normally confirms a pause sooner
 
 Result<json> get_primitive(Session& session, kube::MonoTime until) {
   return session.send(kube::get(session.options.kind->primitive_resource(), session.primitive()),
@@ -39,11 +46,19 @@ Result<json> change_primitive(Session& session, const Compose& compose) {
   });
 }
 
+std::string remaining_holders(const json& primitive) {
+  std::vector<std::string> names;
+  if (const json* holders = kube::find_path(primitive, "status.holders"))
+    for (const json& one : *holders)
+      names.push_back(
+          kube::one_line(kube::unless_empty(kube::text_at(one, "holder")).value_or(kube::text_at(one, "name"))));
+  return fmt::format("{}{}", fmt::join(names, ", "), names.size() < core::max_holder_lines ? "" : ", and perhaps more");
+}
+
 std::string describe_wait(const Session& session, const json& primitive) {
   if (drain_of(primitive) == Drain::unconfirmed)
     return fmt::format("no operator has confirmed the pause of {}", subject_of_primitive(session));
-  return fmt::format("{} is still held by {}", subject_of_primitive(session),
-                     remaining_holders(primitive, core::max_holder_lines));
+  return fmt::format("{} is still held by {}", subject_of_primitive(session), remaining_holders(primitive));
 }
 
 /// Polls, and survives an outage of the API server, because the holders may need hours.
@@ -51,7 +66,8 @@ ExitCode wait_for_holders(Session& session, json& primitive) {
   const ClaimOptions& flags = session.options.claim;
   const auto until = flags.timeout ? session.started + *flags.timeout : kube::MonoTime::max();
   if (drain_of(primitive) == Drain::has_holders) session.console.note(describe_wait(session, primitive) + "; waiting");
-  for (kube::Duration pause = first_poll;; pause = std::min(2 * pause, max_poll)) {
+  RetryDelay delay(first_poll, max_poll, std::random_device{}());
+  for (kube::MonoTime note_at = kube::mono_now() + note_after;;) {
     const Drain drain = drain_of(primitive);
     if (drain == Drain::complete) return ExitCode::done;
     if (drain == Drain::resumed) {
@@ -63,9 +79,11 @@ ExitCode wait_for_holders(Session& session, json& primitive) {
       session.console.error(fmt::format("timed out: {}. The pause stays in place", describe_wait(session, primitive)));
       return ExitCode::timed_out;
     }
-    if (pause < max_poll && 2 * pause >= max_poll && drain == Drain::unconfirmed)
+    if (now >= note_at && drain == Drain::unconfirmed) {
       session.console.note(describe_wait(session, primitive) + "; waiting");
-    std::this_thread::sleep_for(std::min<kube::Duration>(pause, until - now));
+      note_at = kube::MonoTime::max();
+    }
+    std::this_thread::sleep_for(std::min<kube::Duration>(delay.next(), until - now));
     auto read = get_primitive(session, kube::mono_now() + Session::default_timeout);
     if (!read && !is_retryable(read.error().code)) return report(session.console, read.error());
     if (read) primitive = std::move(*read);
