@@ -78,7 +78,8 @@ bool GrantedPolicy::handle_unknown_fields(Entry& entry, const core::Ledger& ledg
 }
 
 /// Writes Decider::failure() on the waiting claims, so that their work gives up its other locks. That write also ends a
-/// reservation. A claim with `wait: false` is left to its client, which soon gives up and reads the primitive's status.
+/// reservation. A claim with `wait: false` is denied, unless the failure is transient: its client then soon gives up,
+/// and reads the primitive's status.
 void GrantedPolicy::explain_failure(Entry& entry, const core::Ledger& ledger, kube::Now now) {
   constexpr auto transient_for = std::chrono::seconds{5};  // a restart of the plugin must not cost anybody a lock
   const auto& failure = use_.decider.failure(entry);
@@ -96,12 +97,20 @@ void GrantedPolicy::explain_failure(Entry& entry, const core::Ledger& ledger, ku
                                     "it is not ready, and grants nothing; ask its owner"};
   for (auto* known : waiting) {
     const core::Claim& claim = known->claim;
-    if (!claim.spec.wait || known->is_ending() || !use_.terms.admits(claim, &primitive)) continue;
+    if (known->is_ending() || !use_.terms.admits(claim, &primitive)) continue;
     if (claim.status.reason == core::unknown_field) continue;  // handle_unknown_fields() would write it again
     if (std::ranges::contains(ledger.pending, claim.metadata.uid, &core::PendingGrant::uid)) continue;
+    const core::PhaseChange& why = claim.crosses_namespaces() ? anonymous : detailed;
+    if (!claim.spec.wait) {
+      // The user may just have corrected the spec, so a GET must confirm the cached primitive first.
+      if (is_transient || !confirm_primitive(entry, claim, now)) continue;
+      const core::PhaseChange denial{core::Phase::denied, why.reason, why.message};
+      entry.requeue_if_unsent(*known, use_.writer.deny(entry, *known, denial, Priority::end, now));
+      continue;
+    }
     // Only the Binder may bind a claim that could be meant for an earlier primitive of this name.
     const std::string uid = may_serve(primitive, claim) ? primitive.uid : std::string{};
-    explain_wait(entry, *known, claim.crosses_namespaces() ? anonymous : detailed, uid, now);
+    explain_wait(entry, *known, why, uid, now);
   }
 }
 

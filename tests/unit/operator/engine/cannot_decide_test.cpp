@@ -37,6 +37,10 @@ struct FailingWidget {
   void run(kube::Duration time) {
     for (const auto end = bench.now.mono + time; bench.now.mono < end;) {
       for (const auto& write : bench.work_within(end - bench.now.mono)) {
+        if (about(write) == "GET widgets/w") {
+          bench.answer(write, objects.at("w"));
+          continue;
+        }
         const std::string path = about(write).substr(0, about(write).rfind("/status"));
         json& object = objects.at(path.substr(path.rfind('/') + 1));
         object = bench.store(write, object, ++rv);
@@ -81,8 +85,24 @@ TEST(CannotDecide, names_a_lasting_cause_at_once_and_a_transient_cause_later) {
     world.run(seconds{2});
     EXPECT_EQ(world.shown("a"), "CannotDecide");
     EXPECT_THAT(world.shown("a", "message"), HasSubstr(row.cause));
-    EXPECT_EQ(world.shown("impatient"), "");
+    EXPECT_EQ(world.shown("impatient"), row.is_transient ? "" : "CannotDecide");
+    EXPECT_EQ(world.objects.at("impatient").value(json::json_pointer("/status/phase"), ""),
+              row.is_transient ? "" : "Denied");
   }
+}
+
+TEST(CannotDecide, denies_no_claim_for_a_spec_that_was_corrected_before_it) {
+  FailingWidget world(Errc::invalid, plain_widget, {Ticket{.wait = false}.object()});
+  const auto sent = world.bench.work();
+  ASSERT_THAT(about(sent), testing::UnorderedElementsAre("PATCH widgets/w/status", "GET widgets/w"));
+  json corrected = world.bench.store(one_about("PATCH widgets/w/status", sent), plain_widget, ++world.rv);
+  EXPECT_THAT(world.bench.work(), testing::IsEmpty());
+  corrected["metadata"]["resourceVersion"] = std::to_string(++world.rv);
+  world.objects["w"] = corrected;
+  world.error.reset();
+  world.bench.answer(one_about("GET widgets/w", sent), corrected);
+  world.run(seconds{1});
+  EXPECT_EQ(world.objects.at("a")["status"]["phase"], "Granted");
 }
 
 TEST(CannotDecide, is_replaced_by_the_next_decision) {
