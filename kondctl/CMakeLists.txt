@@ -6,8 +6,10 @@ konductor_library(kondctl_claim
     protocol/acquire/claim_context.cpp
     protocol/acquire/claim_machine.cpp
     protocol/acquire/claim_messages.cpp
+    protocol/acquire/closing_lookup.cpp
     protocol/acquire/existing_claim.cpp
     protocol/acquire/grant_wait.cpp
+    protocol/hold/closing_watch.cpp
     protocol/hold/held_claim.cpp
     protocol/hold/hold_machine.cpp
     protocol/acquire/holder_lookup.cpp
@@ -64,8 +66,10 @@ konductor_library(kondctl_claim
     protocol/acquire/claim_context.hpp
     protocol/acquire/claim_machine.hpp
     protocol/acquire/claim_messages.hpp
+    protocol/acquire/closing_lookup.hpp
     protocol/acquire/existing_claim.hpp
     protocol/acquire/grant_wait.hpp
+    protocol/hold/closing_watch.hpp
     protocol/hold/held_claim.hpp
     protocol/hold/hold_machine.hpp
     protocol/acquire/holder_lookup.hpp

@@ -43,7 +43,7 @@ class DirectHost : public Call::Host {
   boost::asio::awaitable<void> exchange(MachineStep::SendRequest sending) {
     auto response = co_await session_.reads().take(sending.request);
     if (!response) response = co_await session_.client->send(sending.request, sending.time);
-    session_.print_permission_fix(*response);
+    if (!explains_refusal(sending.op)) session_.print_permission_fix(*response);
     call_.dispatch(ResponseReceived{sending.id, std::move(*response)});
   }
 

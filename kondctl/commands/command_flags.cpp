@@ -147,10 +147,15 @@ void CommandTree::Impl::add_run_flags(CLI::App& app, const Leaf& leaf) {
   app.footer(
       "kondctl runs the command after -- while it holds the claim: NAME [OPTIONS] -- COMMAND [ARGUMENT...].\nThe exit "
       "code is the command's own, or 126 if it cannot be executed, 127 if it is not found,\n128+n after signal n.\n"
-      "125: kondctl stopped the command, because the claim was lost or handed over.");
+      "125: kondctl stopped the command, because the claim was lost or handed over, or because of --on-close.");
   add_host_flag(
       app, "stop-grace", "DURATION",
       "Time from SIGTERM to SIGKILL when kondctl must stop the command (default 10s; less if the TTL is short)");
+  // Each `run` has --on-close, because its --with may name a kind that closes.
+  if (!declares(leaf.command, "on-close"))
+    add_host_flag(app, "on-close", "stop",
+                  "Stop the command when a primitive that opens and closes, also one in --with, has closed (default: "
+                  "the command continues)");
   if (!declares(leaf.command, "leftover-grace"))
     add_host_flag(app, "leftover-grace", "DURATION",
                   "Time that background processes get under the claim after the command's first process has exited "

@@ -238,6 +238,22 @@ Result<void> take_options(const RawCommandLine& raw, std::span<const core::KindD
   return {};
 }
 
+/// Call this after the claims of --with are known.
+Result<void> take_on_close(const RawCommandLine& raw, ActionOptions& options) {
+  if (!raw.has("on-close")) return {};
+  if (raw.text("on-close") != "stop")
+    return std::unexpected(
+        Error{Errc::bad_config, fmt::format("--on-close must be stop, not {}. Without the flag, the command continues",
+                                            kube::quoted(raw.text("on-close")))});
+  const auto closes = [](const ActionOptions& claim) { return claim.kind->closes; };
+  if (!closes(options) && std::ranges::none_of(options.with, closes))
+    return std::unexpected(Error{Errc::bad_config,
+                                 "--on-close has no effect, because none of these primitives closes: name one with "
+                                 "--with, or leave the flag out"});
+  options.claim.holding.stops_at_closing = true;
+  return {};
+}
+
 bool is_boolean_flag(const core::CommandDeclaration* command, const std::string& word) {
   return command != nullptr && std::ranges::any_of(command->flags, [&word](const core::FlagDeclaration& flag) {
            return flag.type == core::ValueType::boolean && word == "--" + flag.name;
@@ -334,6 +350,8 @@ CommandLine parse_command_line(std::span<const std::string> args, std::span<cons
   auto with = parse_with_flags(std::get<RawCommandLine>(raw).with, *options, kinds);
   if (!with) return usage_error(with.error().detail);
   options->with = std::move(*with);
+  if (const auto ok = take_on_close(std::get<RawCommandLine>(raw), *options); !ok)
+    return usage_error(ok.error().detail);
   return invocation;
 }
 

@@ -38,6 +38,7 @@ struct HoldingOptions {
   std::optional<kube::Duration> leftover_grace;  // from the end of the command until its leftovers get SIGTERM
   std::optional<kube::Duration> reader_grace;    // from the end of the command until readers of its output get SIGTERM
   bool single_child = false;                     // only the command's first process gets signals
+  bool stops_at_closing = false;                 // --on-close stop
   std::string ready_file;
   std::string probe_address;
   bool keep = false;           // do not release the claim at the end

@@ -118,6 +118,7 @@ MachineStep ClaimCall::resume(const MachineEvent& event, Now now) {
   // Print the notes about the wait before the work starts, so that they precede its output.
   if (step.granted)
     for (const Note& note : std::exchange(step.notes, {})) session().console.note(note.text, note.topic);
+  if (step.closed) on_closing(*step.closed);
   for (const HoldNotice& notice : step.notices) {
     // An `expiring` claim is not lost yet, because a late renewal can still save it.
     is_lost_ = !notice.allows_work() && notice.state != HoldNotice::State::expiring;

@@ -35,6 +35,8 @@ class ClaimCall : public Call {
   virtual void on_acquire_step(const ClaimStep& /*step*/) {}
   /// Called when the claims are granted, renewed, about to expire, or lost.
   virtual void on_notice(const HoldNotice& notice) = 0;
+  /// Called once with StopSettings::stops_at_closing. It precedes the first notice if the work must not even start.
+  virtual void on_closing(const std::string& /*why*/) {}
   /// Called after each event. Returns when to call it again at the latest.
   virtual std::optional<MonoTime> on_time(MonoTime /*now*/) { return std::nullopt; }
 

@@ -17,7 +17,9 @@
 namespace konductor::kondctl {
 namespace {
 
+/// With --on-close stop, kondctl must find all processes of the command, as it does for a held claim.
 bool holds_nothing(const ActionOptions& options) {
+  if (options.claim.holding.stops_at_closing) return false;
   return options.kind->consumes() && std::ranges::all_of(options.with, holds_nothing);
 }
 

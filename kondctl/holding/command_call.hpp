@@ -32,6 +32,7 @@ class CommandCall : public ClaimCall {
 
  private:
   void on_notice(const HoldNotice& notice) override { resume_run(notice); }
+  void on_closing(const std::string& why) override { resume_run(StopRequested{why}); }
   std::optional<MonoTime> on_time(MonoTime /*now*/) override { return resume_run(Woken{}); }
   [[nodiscard]] ExitCode exit_code() const override { return exit_code_; }
 

@@ -58,6 +58,7 @@ Result<void> CommandGroup::start(std::vector<std::string> argv, const std::vecto
   kube::Pipe exec_error;
   if (!go.good() || !exec_error.good()) return std::unexpected(explain_exec_failure(argv[0], errno));
   std::vector<std::string> variables = kube::merged_environment(environment);
+  std::erase_if(variables, [](const std::string& variable) { return !variable.contains('='); });
   std::vector<char*> argv_pointers = kube::pointers_to(argv);
   std::vector<char*> variable_list = kube::pointers_to(variables);
   const ChildSetup setup{argv_pointers.data(), variable_list.data(),  &inherited_, getpid(),

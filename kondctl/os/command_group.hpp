@@ -33,6 +33,7 @@ class CommandGroup {
 
   /// Calls `on_forked` with the process group id before the command runs. argv[0] is a path, or a name on PATH. The
   /// error is Errc::not_found if there is no such program. Any other error means that the program cannot be executed.
+  /// `environment` has "NAME=VALUE" to set a variable, and "NAME" to remove one.
   Result<void> start(std::vector<std::string> argv, const std::vector<std::string>& environment,
                      const std::function<void(pid_t)>& on_forked);
   /// Sends the signal to all processes of the group, or only to the first.

@@ -103,9 +103,9 @@ void ServedCall::send(MachineStep::SendRequest sending) {
   // A deletion counts as unconfirmed until the API server has accepted it, or has rejected it permanently.
   const std::string deleted_path = sending.op == Operation::withdraw ? sending.request.target : "";
   if (!deleted_path.empty()) unconfirmed_deletions_.emplace(deleted_path, sending.request);
-  const auto reply = [this, id = sending.id, deleted_path](const Result<kube::Response>& response) {
+  const auto reply = [this, id = sending.id, op = sending.op, deleted_path](const Result<kube::Response>& response) {
     if (!deleted_path.empty() && !is_transient_failure(response)) unconfirmed_deletions_.erase(deleted_path);
-    session_->print_permission_fix(response);
+    if (!explains_refusal(op)) session_->print_permission_fix(response);
     if (response)
       for (const std::string& warning : response->warnings) console_.warning(warning);
     call_->dispatch(ResponseReceived{id, response});

@@ -20,8 +20,18 @@
 namespace konductor::kondctl {
 namespace {
 
+/// The time of the closing can cost a request, so kondctl looks it up only if a program can see it.
+ClosingUse closing_use_of(const Session& session) {
+  const HoldingOptions& holding = session.options.claim.holding;
+  if (holding.stops_at_closing) return ClosingUse::stops;
+  const bool is_shown =
+      session.options.action == core::Action::run || holding.stdio || is_structured(session.global.output);
+  return is_shown ? ClosingUse::shows : ClosingUse::none;
+}
+
 ClaimSettings claim_settings(Session& session, const ActionOptions& options) {
   ClaimSettings settings;
+  if (options.kind->closes) settings.closing_use = closing_use_of(session);
   static_cast<MachineSettings&>(settings) = session.machine_settings();
   settings.delete_orphans = std::bind_front(&OrphanSweeper::sweep, &session.orphans());
   settings.state_of_script = state_of_script;
@@ -54,6 +64,7 @@ Result<ClaimPlan> plan_claims(Session& session) {
   if (const auto ok = check_work_created(*order, session.client->server_now()); !ok) return std::unexpected(ok.error());
   // A late renewal lets the work continue, except with --stdio, where the parent watches the clock itself.
   ClaimPlan plan{/*claims=*/{}, {.recovers = !holding.stdio}, session.ready_at()};
+  plan.stop.stops_at_closing = holding.stops_at_closing;
   if (holding.stop_grace) plan.stop.stop_grace = *holding.stop_grace;
   for (const ActionOptions* options : *order) {
     const auto target = resolve_claim_target(session, *options);

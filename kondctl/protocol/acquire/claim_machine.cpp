@@ -370,8 +370,9 @@ void ClaimMachine::Impl::send_due() {
   Duration limit = context_.settings.request_timeout;
   if (stage_ == Stage::withdrawing) limit = std::min(limit, withdrawal_.until() - context_.now.mono);
   context_.send_due(slot_, limit, [this](Operation op) { return compose_request(op); });
-  // An old state of the primitive could skip work that a user has just reset.
-  if (stage_ == Stage::looking_up && context_.settings.find_done)
+  // An old state of the primitive could skip work that a user has just reset, or show a previous closing time.
+  const bool uses_state = context_.settings.find_done || context_.settings.closing_use != ClosingUse::none;
+  if (stage_ == Stage::looking_up && uses_state)
     for (auto& sending : context_.step.send) sending.must_be_current = true;
 }
 

@@ -24,7 +24,11 @@ inline constexpr Duration withdrawal_timeout = std::chrono::seconds{5};
 /// The result of deleting the claims of dead processes (create/orphans.hpp). `unknown`: the search is still running.
 enum class Orphans { unknown, none, deleted };
 
+/// What a command does with the time at which its primitive closes. With `stops`, it fails if that time is unknown.
+enum class ClosingUse { none, shows, stops };
+
 struct ClaimSettings : MachineSettings {
+  ClosingUse closing_use = ClosingUse::none;
   Duration default_ttl = core::default_claim_ttl;
   Duration waited{0};        // the part of --timeout that was over when the machine started, for messages
   bool stays_queued = true;  // after SIGTERM the waiting claim of a Pod stays
@@ -62,7 +66,8 @@ struct ClaimOutcome {
     bool outlasts_command = false;        // this process has not taken the grant, and releases it only if it is lost
     bool takes_outcome = false;           // see core::reports_outcome_annotation
     std::optional<core::Schedule> schedule = {};
-    std::string resource_version = {};  // of the claim, when the grant was seen
+    std::string resource_version = {};             // of the claim, when the grant was seen
+    std::optional<kube::WallTime> closes_at = {};  // absent: never, or unknown, or ClosingUse::none
   };
   std::optional<Grant> grant = std::nullopt;
   bool is_done_already = false;    // no grant, because somebody else has done the work

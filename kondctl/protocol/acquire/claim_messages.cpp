@@ -52,11 +52,13 @@ std::string subject_of(const ClaimRequest& request) {
 std::string describe_operation(Operation op, const ClaimRequest& request) {
   const std::string claims = to_string(request.kind->claim_resource());
   const std::string claim = claims + " " + kube::to_string(request.claim);
+  const std::string primitive =
+      to_string(request.kind->primitive_resource()) + " " + kube::to_string(request.primitive);
   switch (op) {
     case Operation::get_primitive:
     case Operation::recheck_primitive:
-      return fmt::format("get {} {}", to_string(request.kind->primitive_resource()),
-                         kube::to_string(request.primitive));
+    case Operation::read_closing: return "get " + primitive;
+    case Operation::list_closing: return "list " + primitive;
     case Operation::identify: return "create selfsubjectreviews.authentication.k8s.io";
     case Operation::get_reserved:
       return fmt::format("get {} {}", claims,
@@ -147,6 +149,16 @@ std::string what_stays(const ClaimRequest& request, const ClaimSnapshot& view) {
 
 ClaimOutcome failure(const Error& error) {
   return {.code = exit_code_for(error), .message = message_with_advice(error), .cause = error.cause};
+}
+
+std::string explain_unknown_closing(const ClaimRequest& request, const Error& error) {
+  const std::string advice = error.code == Errc::forbidden ? "; ask for the permission to get, list and watch it" : "";
+  return fmt::format("kondctl cannot tell when {} closes: {}{}", subject_of(request), error.detail, advice);
+}
+
+ClaimOutcome cannot_stop_at_closing(const ClaimRequest& request, const Error& error) {
+  return {exit_code_for(error),
+          fmt::format("--on-close stop is not possible, because {}", explain_unknown_closing(request, error))};
 }
 
 ClaimOutcome nothing_to_do(const ClaimRequest& request, const std::string& because) {

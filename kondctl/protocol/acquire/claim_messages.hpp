@@ -47,4 +47,8 @@ namespace konductor::kondctl {
 /// --timeout has passed. `view` is the existing claim, or null. `in_flight`: an API request has no response yet.
 [[nodiscard]] ClaimOutcome timed_out(const ClaimContext& context, const ClaimSnapshot* view, bool in_flight);
 
+/// `error` says why the primitive's status does not show when the primitive closes.
+[[nodiscard]] std::string explain_unknown_closing(const ClaimRequest& request, const Error& error);
+[[nodiscard]] ClaimOutcome cannot_stop_at_closing(const ClaimRequest& request, const Error& error);
+
 }  // namespace konductor::kondctl

@@ -47,6 +47,7 @@ GrantWait::Next GrantWait::begin(const OwnClaim& claim, MonoTime sent) {
     claim_.replace_when_over = view().claim.status.phase == Phase::revoking;
   }
   context_.step.claim = view().claim.metadata.uid;
+  closing_.begin(context_);
   watch_.set_poll_at(context_.now.mono);
   // A waiting claim expires without renewals if it has no Pod, or if it reserves.
   const bool can_expire = !context_.request.pod || context_.request.intent == core::Intent::reserve;
@@ -64,13 +65,16 @@ void GrantWait::end() {
   slot_.clear();
   renewal_.clear();
   position_.clear();
+  closing_.clear();
   holders_ = {};
   progress_.clear();
 }
 
 void GrantWait::confirm() {
   claim_.is_confirmed = true;
-  if (claim_.must_confirm()) renewal_.plan(Operation::renew, context_.now.mono);
+  if (!claim_.must_confirm()) return;
+  renewal_.plan(Operation::renew, context_.now.mono);
+  closing_.prepare(context_);
 }
 
 Duration GrantWait::renewal_pause() const {
@@ -95,6 +99,7 @@ GrantWait::Next GrantWait::resume(const MachineEvent& event) {
 
 GrantWait::Next GrantWait::on_response(const ResponseReceived& event) {
   if (position_.on_response(event, context_, view().claim.metadata.uid)) return {};
+  if (closing_.on_response(event, context_)) return on_closing_read();
   if (const auto renewal = renewal_.take(event.id))
     return on_waiting_renewal(context_.read(event, Operation::renew), renewal->at);
   const auto sent = slot_.take(event.id);
@@ -335,15 +340,38 @@ GrantWait::Next GrantWait::consume_grant() {
     context_.note(message + "; asking again", Topic::retry);
     return Recreate{};
   }
+  if (auto next = await_closing_time()) return std::move(*next);
   // A consumed grant cannot be lost, so it gets the longest TTL. Only `start_by` limits when the work may begin.
   ClaimOutcome outcome = granted_until(context_.now.mono + core::max_ttl);
   outcome.grant->ttl = core::max_ttl;
   outcome.grant->is_used_up = true;
   outcome.grant->remainder = view().claim.status.remainder;
   outcome.grant->schedule = view().claim.status.schedule;
+  outcome.grant->closes_at = closing_.closes_at();
   const kube::WallTime start_by{Duration{view().claim.status.granted_time + request.kind->use_within}};
   outcome.grant->start_by = context_.now.mono + (start_by - claim_.operator_time(context_.now));
   return outcome;
+}
+
+/// Returns nothing if the grant can be reported now.
+std::optional<GrantWait::Next> GrantWait::await_closing_time() {
+  using State = ClosingLookup::State;
+  const State state = closing_.on_grant(context_);
+  if (state == State::pending) return Next{};
+  if (state == State::changed) return Next{Recreate{}};  // the next claim shows what applies now
+  const auto& error = closing_.error();
+  if (!error) return std::nullopt;
+  if (context_.settings.closing_use == ClosingUse::stops)
+    return Next{GiveUp{cannot_stop_at_closing(context_.request, *error)}};
+  context_.note("warning: " + explain_unknown_closing(context_.request, *error), Topic::setup);
+  return std::nullopt;
+}
+
+GrantWait::Next GrantWait::on_closing_read() {
+  // The user must not learn of a missing permission only after hours of waiting.
+  if (const auto& error = closing_.error(); error && context_.settings.closing_use == ClosingUse::stops)
+    return GiveUp{cannot_stop_at_closing(context_.request, *error)};
+  return view().claim.status.phase == Phase::granted ? accept_grant() : Next{};
 }
 
 /// An earlier process has written spec.outcome on this claim. Replaces the claim once the operator has recorded that.
@@ -475,6 +503,7 @@ void GrantWait::send_due() {
   context_.send_due_as_holder(slot_, context_.settings.request_timeout, compose);
   context_.send_due(renewal_, context_.settings.request_timeout, compose);
   position_.send_due(context_);
+  closing_.send_due(context_);
   holders_.send_due(context_);
 }
 
@@ -528,7 +557,7 @@ void GrantWait::report_progress() {
 
 std::optional<MonoTime> GrantWait::wake_at() const {
   const auto for_messages = earlier(earlier(position_.due(), holders_.wake_at(context_.now.mono)), progress_.next());
-  return earlier(earlier(slot_.due(), renewal_.due()), for_messages);
+  return earlier(earlier(slot_.due(), renewal_.due()), earlier(closing_.due(), for_messages));
 }
 
 }  // namespace konductor::kondctl

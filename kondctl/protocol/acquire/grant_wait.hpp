@@ -1,6 +1,7 @@
 #pragma once
 
 #include "kondctl/protocol/acquire/claim_context.hpp"
+#include "kondctl/protocol/acquire/closing_lookup.hpp"
 #include "kondctl/protocol/acquire/holder_lookup.hpp"
 #include "kondctl/protocol/acquire/position_lookup.hpp"
 #include "kondctl/protocol/acquire/waiting_claim.hpp"
@@ -66,6 +67,8 @@ class GrantWait {
   Next on_revocation();
   Next on_gone();
   Next consume_grant();
+  std::optional<Next> await_closing_time();
+  Next on_closing_read();
   Next await_recorded_outcome();
   Next accept_grant();
   Next on_renewed_grant(MonoTime sent);
@@ -87,6 +90,7 @@ class GrantWait {
   RequestSlot renewal_;      // keeps a waiting claim alive if it has no Pod or reserves; also removes an intent
   PositionLookup position_;  // the queue position, for messages
   HolderLookup holders_;     // the names of the holders, for messages
+  ClosingLookup closing_;
   WatchTracker watch_;
   // The back-off for renewals that meet a conflict. The GETs between them succeed, and would reset context_.delay.
   RetryDelay conflict_delay_;

@@ -36,6 +36,21 @@ Duration kill_margin(Duration ttl) {
   return MonoTime{} - stop_times(/*lost_at=*/MonoTime{}, ttl, /*stop_grace=*/Duration{0}).kill;
 }
 
+std::optional<kube::WallTime> earliest_closing(std::span<const GrantedClaim> claims) {
+  std::optional<kube::WallTime> earliest;
+  for (const auto& [request, grant] : claims)
+    if (grant.closes_at && (!earliest || *grant.closes_at < *earliest)) earliest = grant.closes_at;
+  return earliest;
+}
+
+/// Returns nothing if no primitive can close, so that the command inherits the time of an outer `run`.
+std::optional<std::string> closing_variable(std::span<const GrantedClaim> claims) {
+  if (std::ranges::none_of(claims, [](const GrantedClaim& claim) { return claim.request.kind->closes; }))
+    return std::nullopt;
+  const auto time = earliest_closing(claims);
+  return "KONDUCTOR_CLOSES_AT" + (time ? "=" + kube::to_rfc3339(*time) : "");
+}
+
 nlohmann::json grant_to_json(const GrantedClaim& claim) {
   const auto& [request, grant] = claim;
   // "tokenString" is for JSON parsers that round a number with 19 digits.
@@ -55,6 +70,7 @@ nlohmann::json grant_to_json(const GrantedClaim& claim) {
   if (!grant.given.empty()) fields["given"] = grant.given;
   if (grant.remainder > 0) fields["remainder"] = grant.remainder;
   if (grant.schedule) fields["schedule"] = core::to_json(*grant.schedule);
+  if (grant.closes_at) fields["closesAt"] = kube::to_rfc3339(*grant.closes_at);
   if (grant.is_used_up)
     for (const char* field : {"ttl", "lifetime", "release"}) fields.erase(field);
   return fields;
@@ -104,12 +120,14 @@ std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, c
   std::vector<std::string> variables = {std::string(enclosing_variable) + "=" + enclosing_list(held),
                                         std::string(callers_variable) + "=" + enclosing_list(callers)};
   for (const auto& [name, value] : values) variables.push_back("KONDUCTOR_" + to_variable_name(name) + "=" + value);
+  if (auto closing = closing_variable(claims)) variables.push_back(std::move(*closing));
   return variables;
 }
 
 nlohmann::json grants_to_json(std::span<const GrantedClaim> claims) {
   nlohmann::json fields = grant_to_json(claims.front());
   if (claims.size() == 1) return fields;
+  if (const auto time = earliest_closing(claims)) fields["closesAt"] = kube::to_rfc3339(*time);
   for (const GrantedClaim& claim : claims) {
     nlohmann::json part = grant_to_json(claim);
     part["claimNamespace"] = claim.request.claim.ns;

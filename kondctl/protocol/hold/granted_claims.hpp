@@ -23,6 +23,7 @@ struct CombinedExpiry {
 
 /// Returns the command's environment variables as "NAME=VALUE", KONDUCTOR_HELD first. Unqualified variables such as
 /// KONDUCTOR_TOKEN describe `main`. The others have a primitive in their name, with its namespace unless that is `ns`.
+/// An entry without "=" names a variable that the command must not inherit.
 [[nodiscard]] std::vector<std::string> grant_variables(std::span<const GrantedClaim> claims, const GrantedClaim& main,
                                                        const std::string& ns);
 

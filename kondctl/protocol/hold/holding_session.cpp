@@ -33,7 +33,20 @@ HoldingSessionStep HoldingSession::resume(const MachineEvent& event, Now now) {
   step.wake_at = earlier(step.wake_at, feed_stop_machine(Woken{}));
   step.notices = std::move(notices);
   step.causes.append_range(causes);
+  follow_closing(event, now, step);
   return step;
+}
+
+void HoldingSession::follow_closing(const MachineEvent& event, Now now, HoldingSessionStep& step) {
+  if (step.granted && settings_.stops_at_closing)
+    closing_.emplace(claims_.granted(), claims_.spare_settings(), now.mono);
+  if (!closing_ || end_) return;
+  ClosingStep next = closing_->resume(event, now, /*may_watch=*/!step.watch);
+  step.send.append_range(next.send);
+  step.notes.append_range(next.notes);
+  if (next.watch) step.watch = std::move(next.watch);
+  step.wake_at = earlier(step.wake_at, next.wake_at);
+  step.closed = std::move(next.closed);
 }
 
 }  // namespace konductor::kondctl

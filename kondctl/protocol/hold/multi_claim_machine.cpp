@@ -102,6 +102,12 @@ std::vector<Error> MultiClaimMachine::renewal_errors() const {
   return errors;
 }
 
+MachineSettings MultiClaimMachine::spare_settings() const {
+  MachineSettings settings = static_cast<const MachineSettings&>(parts_.front().required.settings);
+  settings.ids_after = std::uint64_t{parts_.size()} << part_shift;
+  return settings;
+}
+
 // ---- the machines of the parts
 
 void MultiClaimMachine::resume_part(std::size_t index, const MachineEvent& event) {

@@ -56,6 +56,8 @@ class MultiClaimMachine {
   /// Returns the claim that the work waits for at the moment, or null.
   [[nodiscard]] const ClaimRequest* awaited() const;
   [[nodiscard]] std::vector<Error> renewal_errors() const;
+  /// Returns the settings for a further machine on the same driver, whose ids differ from those of all claims.
+  [[nodiscard]] MachineSettings spare_settings() const;
 
  private:
   /// One claim from its creation to its end: first `acquiring` runs, then `holding`.

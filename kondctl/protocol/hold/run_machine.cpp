@@ -10,7 +10,7 @@
 #include <utility>
 
 // The machine stops processes for three separate reasons:
-// 1. A HoldNotice forbids work. The command gets SIGTERM, and resume() sends SIGKILL at `kill_at_`.
+// 1. A HoldNotice or StopRequested forbids work. The command gets SIGTERM, and resume() sends SIGKILL at `kill_at_`.
 // 2. The user sends a signal, which is passed on. A repeated SIGINT sets `kill_at_` too.
 // 3. The first process has exited, and handle_leftovers() treats each leftover by its role, with its own deadlines.
 
@@ -75,11 +75,19 @@ void RunMachine::on(const HoldNotice& notice) {
     stage_ = Stage::running;
     step_.actions.emplace_back(StartCommand{});
   }
-  if (notice.allows_work()) return;
-  kill_at_ = earlier(kill_at_, notice.times.kill);
+  if (!notice.allows_work()) stop(notice.message, notice.times.kill);
+}
+
+void RunMachine::on(const StopRequested& event) {
+  if (stage_ == Stage::waiting) return on(CommandNotStarted{lost_code, "the command was not started: " + event.why});
+  if (is_working()) stop(event.why, now_ + settings_.stop_grace);
+}
+
+void RunMachine::stop(const std::string& why, MonoTime kill_at) {
+  kill_at_ = earlier(kill_at_, kill_at);
   if (stage_ == Stage::stopping) return;
   stage_ = Stage::stopping;
-  step_.errors.push_back("stopping the command: " + notice.message);
+  step_.errors.push_back("stopping the command: " + why);
   if (now_ >= kill_at_) return;  // too late for SIGTERM: resume() sends SIGKILL
   if (first_end_) {              // only leftovers remain, which are stopped after the next listing
     list_at_ = now_;

@@ -13,7 +13,7 @@
 namespace konductor::kondctl {
 
 struct RunSettings {
-  Duration stop_grace = StopSettings{}.stop_grace;    // from SIGTERM to SIGKILL for leftovers
+  Duration stop_grace = StopSettings{}.stop_grace;    // from SIGTERM to SIGKILL for leftovers, and at StopRequested
   Duration leftover_grace = std::chrono::seconds{2};  // how long strays and survivors may run under the claim
   std::optional<Duration> reader_grace = {};          // how long readers are awaited; absent: without a limit
   bool single_child = false;                          // while the first process lives, only it gets signals
@@ -39,12 +39,16 @@ struct SignalReceived {
 struct ProcessesListed {
   WorkProcesses processes;
 };
+/// The work must stop although its claims are still held, so it gets the whole stop_grace.
+struct StopRequested {
+  std::string why;
+};
 /// A child of kondctl may have exited, other than the first process.
 struct ChildExited {};
 /// Nothing is left to do about the claims. kondctl exits as soon as a step after this event has no `wake_at`.
 struct ClaimsReleased {};
 using RunEvent = std::variant<Woken, HoldNotice, CommandNotStarted, CommandEnded, SignalReceived, ProcessesListed,
-                              ChildExited, ClaimsReleased>;
+                              ChildExited, ClaimsReleased, StopRequested>;
 
 [[nodiscard]] bool is_termination_signal(int signal);
 
@@ -100,7 +104,7 @@ class RunMachine {
   enum class Stage {
     waiting,
     running,
-    stopping,  // a notice has told the work to end; the exit code is ExitCode::lost, even after a renewal
+    stopping,  // the work was told to end; the exit code is ExitCode::lost, even after a renewal
     releasing,
     lingering  // the claims are released, but kondctl's exit would kill the survivors
   };
@@ -111,12 +115,14 @@ class RunMachine {
 
   void on(const Woken&) {}
   void on(const HoldNotice& notice);
+  void on(const StopRequested& event);
   void on(const CommandNotStarted& event);
   void on(const CommandEnded& event);
   void on(const SignalReceived& event);
   void on(const ProcessesListed& event);
   void on(const ChildExited& event);
   void on(const ClaimsReleased& event);
+  void stop(const std::string& why, MonoTime kill_at);
   void pass_to_command(const SignalReceived& event, const WorkProcesses& work);
   void pass_to_leftovers(const SignalReceived& event, const WorkProcesses& work);
   void remember_signal(const WorkProcess& process, int number);

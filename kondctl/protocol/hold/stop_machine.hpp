@@ -17,6 +17,7 @@ struct StopSettings {
   Duration stop_grace = std::chrono::seconds{10};  // from SIGTERM to SIGKILL, if the TTL is long enough
   // Whether a late renewal, before StopTimes::kill, lets the work continue. False if the work stops by its own clock.
   bool recovers = false;
+  bool stops_at_closing = false;  // --on-close stop
 };
 
 /// When the work is stopped unless a renewal succeeds first. All three times are before the claim expires.

@@ -11,6 +11,8 @@ namespace konductor::kondctl {
 enum class Operation {
   get_primitive,      // GET the primitive, or LIST it by its name
   recheck_primitive,  // GET the primitive again: its status may say why no operator replies
+  read_closing,       // GET the primitive, to learn when it closes
+  list_closing,       // LIST the primitive by its name, for the same purpose
   identify,           // POST a SelfSubjectReview, to learn our user name
   get_reserved,       // GET the claim under its fallback name, ClaimRequest::reserved_name
   create,             // POST the claim
@@ -22,6 +24,12 @@ enum class Operation {
   list,               // LIST the claims of the primitive
   withdraw            // DELETE our own claim
 };
+
+/// Returns whether the machine explains a missing permission itself. The primitive may be in a namespace in which the
+/// user should get no role.
+[[nodiscard]] constexpr bool explains_refusal(Operation op) {
+  return op == Operation::read_closing || op == Operation::list_closing;
+}
 
 /// Sends API requests one at a time: holds at most one planned request and one request in flight.
 class RequestSlot {

@@ -6,6 +6,7 @@ konductor_test(NAME unit_kondctl_claim
     protocol/acquire/claim_lifetime_test.cpp
     protocol/acquire/claim_machine_test.cpp
     protocol/acquire/claim_slow_server_test.cpp
+    protocol/acquire/closing_lookup_test.cpp
     protocol/acquire/confirmed_grant_test.cpp
     protocol/acquire/holder_lookup_test.cpp
     protocol/claim_world.cpp
@@ -15,6 +16,7 @@ konductor_test(NAME unit_kondctl_claim
     protocol/create/claim_owner_test.cpp
     protocol/create/orphans_test.cpp
     protocol/create/same_holder_test.cpp
+    protocol/hold/closing_watch_test.cpp
     protocol/hold/handover_test.cpp
     protocol/hold/hold_machine_test.cpp
     protocol/hold/multi_claim_machine_test.cpp

@@ -74,6 +74,24 @@ TEST(ClaimFlags, leave_slot_to_a_kind_that_declares_it) {
   EXPECT_EQ(typed.fields.back().path, "spec.slot");
 }
 
+TEST(ClaimFlags, take_on_close_only_with_a_kind_that_closes_and_does_not_declare_it) {
+  const auto result_of = [](bool closes, bool is_declared, const char* value) -> std::string {
+    auto kind = widget_kind();
+    kind.closes = closes;
+    if (is_declared) kind.commands[1].flags = {{"on-close", "TEXT", "what", "spec.then", core::ValueType::string}};
+    const std::vector<std::string> args = {"widget", "run", "q", "--on-close", value, "--", "true"};
+    const CommandLine line = parse_command_line(args, {&kind, 1});
+    if (const auto* early_exit = std::get_if<EarlyExit>(&line)) return early_exit->err;
+    const ActionOptions& typed = *std::get<Invocation>(line).if_action();
+    return typed.claim.holding.stops_at_closing ? "stops" : typed.fields.at(0).path;
+  };
+  EXPECT_EQ(result_of(true, false, "stop"), "stops");
+  EXPECT_EQ(result_of(true, true, "stop"), "spec.then");
+  EXPECT_EQ(result_of(false, true, "stop"), "spec.then");
+  EXPECT_THAT(result_of(false, false, "stop"), testing::HasSubstr("--on-close has no effect"));
+  EXPECT_THAT(result_of(true, false, "kill"), testing::HasSubstr("--on-close must be stop"));
+}
+
 TEST(ClaimFlags, choose_one_value_of_a_field) {
   EXPECT_EQ(asked_with({"--left"}), R"([] spec.side="Left")");
   EXPECT_EQ(asked_with({"--left=false", "--right"}), R"([] spec.side="Right")");

@@ -124,6 +124,7 @@ void expect_known_to_the_host(core::KindDeclaration kind, const std::vector<core
       // A kind may have words of its own for these.
       const bool writes = actions[i] == core::Action::create || actions[i] == core::Action::set;
       if (writes && (name == "--ttl" || name == "--priority")) continue;
+      if (name == "--on-close") continue;
       if (name == "--with" || name == "--slot" || name == "--dry-run" || name == "--ignore-not-found") continue;
       if (name == "--lifetime" || name == "--stdio" || name == "--parent-pid" || name == "--signal-parent") continue;
       if (name == "--work-created" || name == "--leftover-grace" || name == "--single-child") continue;

@@ -39,12 +39,14 @@ std::string words_for(const RunAction& action, MonoTime since) {
              : (one->end.has_begun ? "release " : "unused ") + std::to_string(one->code);
 }
 
-using AnyEvent = std::variant<Woken, ClaimRenewed, ClaimLoss, CommandNotStarted, CommandEnded, SignalReceived>;
+using AnyEvent =
+    std::variant<Woken, ClaimRenewed, ClaimLoss, CommandNotStarted, CommandEnded, SignalReceived, StopRequested>;
 
 /// A machine that gets the notices of a StopMachine.
 class Told {
  public:
-  explicit Told(Duration stop_grace = seconds{10}) : stop_({stop_grace, true}, {ttl, start + ttl}) {}
+  explicit Told(Duration stop_grace = seconds{10})
+      : stop_({stop_grace, true}, {ttl, start + ttl}), machine_({.stop_grace = stop_grace}) {}
 
   /// What it says to do, in words; times count from the start.
   std::vector<std::string> tell(const AnyEvent& event, Duration at = {}) {
@@ -294,6 +296,32 @@ TEST(RunMachine, does_not_call_a_hand_over_a_loss) {
   Told lost;
   lost.running().tell(ClaimLoss{"somebody deleted it", start}, seconds{10});
   EXPECT_THAT(lost.errors, ElementsAre("stopping the command: the claim is lost: somebody deleted it"));
+}
+
+TEST(RunMachine, gives_the_whole_grace_after_a_requested_stop_while_the_claim_is_renewed) {
+  Told told(/*stop_grace=*/seconds{90});
+  told.running();
+  EXPECT_THAT(told.tell(StopRequested{"closed"}, seconds{1}), ElementsAre("signal 15", "signal 18"));
+  EXPECT_THAT(told.errors, ElementsAre("stopping the command: closed"));
+  EXPECT_THAT(told.tell(ClaimRenewed{start + seconds{200}}, seconds{30}), ElementsAre("guard 199500ms"));
+  EXPECT_EQ(told.wake_at, start + seconds{91});
+  EXPECT_THAT(told.tell(Woken{}, seconds{91}), ElementsAre("signal 9"));
+  EXPECT_THAT(told.tell(CommandEnded{137, SIGKILL}, seconds{92}), ElementsAre("release 125"));
+}
+
+TEST(RunMachine, kills_earlier_if_the_claim_is_lost_after_a_requested_stop) {
+  Told told(/*stop_grace=*/seconds{90});
+  told.running().tell(StopRequested{"closed"}, seconds{1});
+  EXPECT_THAT(told.tell(Woken{}, seconds{59}), testing::Contains("signal 9"));
+}
+
+TEST(RunMachine, starts_nothing_after_a_requested_stop) {
+  RunMachine machine;
+  const RunStep step = machine.resume(StopRequested{"closed"}, start);
+  ASSERT_EQ(step.actions.size(), 1U);
+  EXPECT_EQ(words_for(step.actions.front(), start), "unused 125");
+  const MonoTime far = start + ttl;
+  EXPECT_THAT(machine.resume(HoldNotice{HoldNotice::State::granted, {far, far, far}, far}, start).actions, IsEmpty());
 }
 
 }  // namespace
