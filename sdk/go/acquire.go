@@ -100,7 +100,7 @@ func (r *request) ask(ctx context.Context, accept func(context.Context, grant) e
 			_, left := c.release(ctx, outcomeUnknown, withdrawalTimeout)
 			if errors.Is(err, errExpired) {
 				assumed = max(assumed/4, shortestTTL)
-			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) && !c.sweepAfterDenial(ctx, err) {
+			} else if !errors.Is(err, errRevokedEarly) && !errors.Is(err, errVoid) && !errors.Is(err, errChanged) && !c.sweepAfterDenial(ctx, err) {
 				return errors.Join(r.explainDenial(ctx, t, err), left)
 			}
 			klog.FromContext(ctx).Info("Asking again", "reason", errors.Join(err, left).Error())

@@ -23,7 +23,7 @@ var (
 	ErrBusy = errors.New("busy")
 	// ErrNotFound means that the object does not exist, or does not allow this namespace.
 	ErrNotFound = errors.New("not found")
-	// ErrRefused means a missing permission, an invalid value, or a claim that the operator will not grant.
+	// ErrRefused means a missing permission, an invalid value or object, or a claim that the operator will not grant.
 	ErrRefused = errors.New("refused")
 	// ErrFailed means that a Barrier or Gate has failed.
 	ErrFailed = errors.New("failed")

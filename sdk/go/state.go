@@ -65,6 +65,7 @@ type status struct {
 	PrimitiveUID       string          `json:"primitiveUID"`
 	ObservedGeneration int64           `json:"observedGeneration"`
 	OpenedRound        int64           `json:"openedRound"`
+	Until              any             `json:"until"` // a string in a Window; another kind may use the name for any type
 }
 
 // A schedule has further units of a grant, which are due one interval apart.

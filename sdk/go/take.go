@@ -21,15 +21,20 @@ func (r *request) take(ctx context.Context) (granted receipt, err error) {
 	err = r.ask(ctx, func(_ context.Context, g grant) error {
 		g.stopWatching()
 		granted = receipt{clock.Now(), g.state.Status.Schedule}
-		switch {
-		case ageOfGrant(g.state, granted.seen.Sub(g.claim.sent)) <= r.kind.UseWithin:
-			return nil
-		case r.wait:
-			return errVoid
-		}
-		return because(ErrBusy, "%v", errVoid)
+		return r.checkAge(g, granted.seen)
 	})
 	return granted, err
+}
+
+// checkAge returns an error if the grant may have expired at this time.
+func (r *request) checkAge(g grant, now clock.Instant) error {
+	switch {
+	case ageOfGrant(g.state, now.Sub(g.claim.sent)) <= r.kind.UseWithin:
+		return nil
+	case r.wait:
+		return errVoid
+	}
+	return because(ErrBusy, "%v", errVoid)
 }
 
 // ageOfGrant returns how old a grant is at most. It compares no time of this machine with one of the API server.

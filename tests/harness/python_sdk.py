@@ -130,16 +130,22 @@ class Queue(Primitive):
 class Window(Queue):
     """Its methods return when the operator has seen the change."""
 
-    def open(self) -> None:
-        self._override(None)
+    def open(self, seconds: float | None = None) -> None:
+        if seconds:
+            self._edit(closed=["00:00-24:00"], override={"phase": "Open", "until": self._after(seconds)})
+        else:
+            self._edit(closed=None, override=None)
 
     def close(self, seconds: float | None = None) -> None:
-        until = seconds and (datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)).isoformat(timespec="seconds")
-        self._override({"phase": "Closed", "until": until})
+        self._edit(closed=None, override={"phase": "Closed", "until": seconds and self._after(seconds)})
 
-    def _override(self, override: dict[str, object] | None) -> None:
+    @staticmethod
+    def _after(seconds: float) -> str:
+        return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)).isoformat(timespec="seconds")
+
+    def _edit(self, **spec: object) -> None:
         api, where = self.world.api, (self.ns, WINDOW.plural, self.name)
-        generation = api.patch(*where, {"spec": {"override": override}})["metadata"]["generation"]
+        generation = api.patch(*where, {"spec": spec})["metadata"]["generation"]
         wait_for("the operator has seen the override", lambda: api.get(*where).get("status", {}).get("observedGeneration") == generation)
 
 

@@ -118,7 +118,11 @@ func (f *Fake) RateLimit(name string, spec RateLimitSpec) *Queue {
 // Window creates a Window that is open until the test closes it.
 func (f *Fake) Window(name string) *Window {
 	r := &windowRules{}
-	return &Window{f.queue("Window", name, r), r}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	q := &Queue{fake: f, rules: r}
+	r.window = f.create("Window", name, fields{}, q)
+	return &Window{q, r}
 }
 
 // A BarrierSpec has the fields of a Barrier.

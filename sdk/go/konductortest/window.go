@@ -11,6 +11,12 @@ type Window struct {
 // Open lets all calls pass, also those that wait.
 func (w *Window) Open() { w.set(windowRules{}) }
 
+// OpenFor opens the Window for so long, on the real clock. konductor.Window.Pass returns the time of the closing.
+func (w *Window) OpenFor(d time.Duration) {
+	require(d > 0, "OpenFor needs a positive duration, not %v", d)
+	w.set(windowRules{closesAt: time.Now().Add(d)})
+}
+
 // Close closes the Window until the test calls Open.
 func (w *Window) Close() { w.set(windowRules{staysClosed: true}) }
 
@@ -26,6 +32,7 @@ func (w *Window) Waiting() int { return w.queue.Waiting() }
 func (w *Window) set(r windowRules) {
 	w.queue.fake.mu.Lock()
 	defer w.queue.fake.mu.Unlock()
+	r.window = w.rules.window
 	*w.rules = r
 	w.queue.decide()
 }
@@ -35,13 +42,24 @@ type windowRules struct {
 	leaseRules
 	staysClosed bool
 	opensAt     time.Time
+	closesAt    time.Time // zero: never
+	window      *object
 }
 
 func (r *windowRules) obstacle(_ *claim, _ []*claim, now time.Time) *obstacle {
-	if !r.staysClosed && !now.Before(r.opensAt) {
+	hasClosed := !r.closesAt.IsZero() && !now.Before(r.closesAt)
+	if !r.staysClosed && !hasClosed && !now.Before(r.opensAt) {
 		return nil
 	}
 	return &obstacle{verdict: verdict{"ClosedByOverride", "it is closed by its override"}, lasts: max(r.opensAt.Sub(now), 0)}
 }
 
-func (*windowRules) grant(*claim, []*claim, time.Time) bool { return false }
+// grant writes the Window's status, which the client reads only after a grant.
+func (r *windowRules) grant(*claim, []*claim, time.Time) bool {
+	status := fields{"phase": "Open"}
+	if !r.closesAt.IsZero() {
+		status["until"] = r.closesAt.UTC().Format(time.RFC3339)
+	}
+	r.window.setStatus(status)
+	return false
+}

@@ -740,6 +740,24 @@ def window_lets_waiters_pass_when_it_opens(stage: Any) -> None:
 
 
 @case
+def grant_says_when_the_window_closes(stage: Any) -> None:
+    def hours_until(closes_at: Any) -> int:
+        return round(float(closes_at.timestamp() - time.time()) / 3600)
+
+    first, second, nights = stage.window("a"), stage.window("b"), kondctl.window("a", timeout=PATIENCE)
+    stage.lease("l")
+    assert nights.wait() is None
+    first.open(3600)
+    assert hours_until(nights.wait()) == 1
+    first.open(3 * 3600)
+    assert hours_until(asyncio.run(nights.wait_async())) == 3
+    second.open(2 * 3600)
+    with kondctl.all_of(kondctl.lease("l"), nights, kondctl.window("b")) as held:
+        assert hours_until(held.closes_at) == 2
+        assert [one.closes_at and hours_until(one.closes_at) for one in held.parts] == [None, 3, 2]
+
+
+@case
 def all_of_starts_only_in_its_window_and_outlasts_it(stage: Any) -> None:
     window, lease = stage.window("w"), stage.lease("l")
     both = kondctl.all_of(kondctl.window("w", timeout=PATIENCE), kondctl.lease("l"))

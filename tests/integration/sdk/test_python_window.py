@@ -33,6 +33,13 @@ def test_window_example_of_the_page_runs(stage: Stage) -> None:
         assert program.end() == ""
 
 
+def test_invalid_window_is_neither_open_nor_closed(stage: Stage) -> None:
+    stage.window("w")
+    stage.world.api.patch(stage.ns, "windows", "w", {"spec": {"closed": ["2027-02-30"]}})
+    with pytest.raises(kondctl.Refused, match="InvalidSpec.*2027-02-30"):
+        kondctl.window("w").is_open()
+
+
 @pytest.mark.parametrize("kept", [[], ["lease.so"]], ids=["none", "others"])
 def test_missing_window_plugin_is_named(stage: Stage, kept: list[str]) -> None:
     plugins = stage.world.dir / "without-window"

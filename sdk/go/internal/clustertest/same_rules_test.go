@@ -349,6 +349,7 @@ func TestGoroutinesStayWithinTheRate(t *testing.T) {
 // A windowControl opens and closes a Window.
 type windowControl interface {
 	Open()
+	OpenFor(time.Duration)
 	Close()
 	CloseFor(time.Duration)
 }
@@ -369,6 +370,11 @@ func (o override) Open()  { o.set(`null`) }
 func (o override) Close() { o.set(`{"phase": "Closed", "until": null}`) }
 func (o override) CloseFor(d time.Duration) {
 	o.set(fmt.Sprintf(`{"phase": "Closed", "until": %q}`, time.Now().Add(d).UTC().Format(time.RFC3339)))
+}
+
+// OpenFor leaves the Window closed afterwards.
+func (o override) OpenFor(d time.Duration) {
+	o.set(fmt.Sprintf(`{"phase": "Open", "until": %q}, "closed": ["00:00-24:00"]`, time.Now().Add(d).UTC().Format(time.RFC3339)))
 }
 
 func (o override) set(value string) {
@@ -394,6 +400,26 @@ func TestClosedWindowSaysWhenItOpens(t *testing.T) {
 		w.wantError(err, konductor.ErrBusy, w.name, "it is closed")
 		_, isKnown := konductor.RetryAfter(err)
 		w.wantEqual(isKnown, false)
+	})
+}
+
+func TestPassSaysWhenTheWindowCloses(t *testing.T) {
+	onBoth(t, func(w twin, client *konductor.Client) {
+		window, control := client.Window(w.name), w.window()
+		closesAt, err := window.Pass(w.ctx)
+		w.must(err)
+		w.wantEqual(closesAt.IsZero(), true)
+		control.OpenFor(time.Hour)
+		closesAt, err = window.TryPass(w.ctx)
+		w.must(err)
+		w.wantEqual(time.Until(closesAt).Round(time.Hour), time.Hour)
+		control.Close()
+		_, err = window.TryPass(w.ctx)
+		w.wantError(err, konductor.ErrBusy)
+		if w.fake == nil {
+			w.patch("windows", w.name, `"closed": ["2027-02-30"]`)
+			w.wantError(window.Try(w.ctx), konductor.ErrRefused, "InvalidSpec", "2027-02-30")
+		}
 	})
 }
 

@@ -48,7 +48,7 @@ class NotFound(Error):
 
 
 class Refused(Error):
-    """A permission is missing, the object can never grant the claim, or a Barrier has failed."""
+    """A permission is missing, the object is invalid or can never grant the claim, or a Barrier has failed."""
 
     exit_code = 5
 

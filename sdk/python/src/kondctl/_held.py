@@ -2,12 +2,17 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import NoReturn
 
 from ._call import Call
 from ._child import Event, now
 from ._command import Duration, duration
 from ._errors import Lost, UsageError
+
+
+def closing_time(grant: Event) -> datetime | None:
+    return datetime.fromisoformat(grant["closesAt"]) if "closesAt" in grant else None
 
 
 class Held:
@@ -23,6 +28,8 @@ class Held:
         """The value of the grant, if its kind has one. For `all_of`, that of the first claim that has one."""
         self.claim: str = grant["claim"]
         """The name of the claim, as `kondctl KIND status` shows it."""
+        self.closes_at: datetime | None = closing_time(grant)
+        """When the first Window of `all_of` closes, as known at the grant. See `Window.wait` for None."""
         self._parts: list[Event] = grant.get("parts", [grant])
 
     @property

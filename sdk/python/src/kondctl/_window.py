@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Unpack
 
 from . import _status
@@ -10,6 +11,7 @@ from ._call import Call
 from ._claim import waiting_as
 from ._command import WINDOW, Command, Connection, Duration, refuse_unknown
 from ._errors import Busy
+from ._held import closing_time
 
 
 @dataclass(frozen=True)
@@ -23,27 +25,34 @@ class Window:
 
     _command: Command
 
-    def wait(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> None:
-        """Returns when the Window is open. Start the work at once. For None the argument of `window` applies."""
+    def wait(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> datetime | None:
+        """Waits until the Window is open. Start the work at once. For None the argument of `window` applies.
+
+        It returns the time at which the Window closes, in UTC. It returns None if the Window never closes by itself,
+        and also, with a warning in the log, if you may not read the Window.
+        """
         call = Call(waiting_as(self._command, blocking, timeout))
         while True:
-            call.answer()
+            grant = call.answer()
             call.end()
             if not call.has_stale_grant():
-                return
+                return closing_time(grant)
             call = call.repeated()
 
-    async def wait_async(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> None:
+    async def wait_async(self, *, blocking: bool | None = None, timeout: Duration | None = None) -> datetime | None:
         call = Call(waiting_as(self._command, blocking, timeout))
         while True:
-            await call.answer_async()
+            grant = await call.answer_async()
             await call.end_async()
             if not call.has_stale_grant():
-                return
+                return closing_time(grant)
             call = call.repeated()
 
     def is_open(self) -> bool:
-        """Whether work may start now. It raises Unreachable if no operator replies within 10 s."""
+        """Whether work may start now.
+
+        It raises Refused if the Window's spec is invalid, and Unreachable if no operator replies within 10 s.
+        """
         try:
             self.wait(blocking=False, timeout=0)
         except Busy:

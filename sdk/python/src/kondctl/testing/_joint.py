@@ -36,6 +36,8 @@ class Joint:
         self._player.stop_waiting()
         self._player.on_finish = self._release
         members = {name: value for name, value in grants[0].items() if name not in ("event", "usedUp")}
+        if times := [one["closesAt"] for one in grants if "closesAt" in one]:
+            members["closesAt"] = min(times)
         return self._player.say("granted", **members, parts=grants)
 
     def _new_parts(self) -> list[Player]:
