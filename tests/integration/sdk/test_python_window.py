@@ -35,8 +35,8 @@ def test_window_example_of_the_page_runs(stage: Stage) -> None:
 
 def test_invalid_window_is_neither_open_nor_closed(stage: Stage) -> None:
     stage.window("w")
-    stage.world.api.patch(stage.ns, "windows", "w", {"spec": {"closed": ["2027-02-30"]}})
-    with pytest.raises(kondctl.Refused, match="InvalidSpec.*2027-02-30"):
+    stage.world.api.patch(stage.ns, "windows", "w", {"spec": {"closed": ["2027-02-29"]}})
+    with pytest.raises(kondctl.Refused, match="InvalidSpec.*2027-02-29"):
         kondctl.window("w").is_open()
 
 

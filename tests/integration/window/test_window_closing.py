@@ -101,8 +101,8 @@ def test_window_of_another_namespace_needs_the_permission_to_get_it(world: World
 
 
 def test_invalid_spec_is_refused_and_its_correction_counts_at_once(world: World, ns: str, operator: Operator) -> None:
-    window, lease = Window(world, ns).create(closed=["2027-02-30"]), Primitive(world, ns, LEASE).create()
+    window, lease = Window(world, ns).create(closed=["2027-02-29"]), Primitive(world, ns, LEASE).create()
     for done in (window.kondctl("pass", expect=5), lease.kondctl("run", "--with=window/w", "--", "true", expect=5)):
-        assert "InvalidSpec" in done.stderr and "2027-02-30" in done.stderr and "no operator" not in done.stderr, done.stderr
+        assert "InvalidSpec" in done.stderr and "2027-02-29" in done.stderr and "no operator" not in done.stderr, done.stderr
     world.api.patch(ns, "windows", "w", {"spec": {"closed": None}})
     window.kondctl("pass")

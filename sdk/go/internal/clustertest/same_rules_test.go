@@ -417,8 +417,8 @@ func TestPassSaysWhenTheWindowCloses(t *testing.T) {
 		_, err = window.TryPass(w.ctx)
 		w.wantError(err, konductor.ErrBusy)
 		if w.fake == nil {
-			w.patch("windows", w.name, `"closed": ["2027-02-30"]`)
-			w.wantError(window.Try(w.ctx), konductor.ErrRefused, "InvalidSpec", "2027-02-30")
+			w.patch("windows", w.name, `"closed": ["2027-02-29"]`)
+			w.wantError(window.Try(w.ctx), konductor.ErrRefused, "InvalidSpec", "2027-02-29")
 		}
 	})
 }
