@@ -10,7 +10,7 @@ namespace konductor::core {
 [[nodiscard]] constexpr bool is_reserved_key(std::string_view name) {
   constexpr auto reserved = std::to_array<std::string_view>(
       {"wait", "for", "stop", "priority", "timeout", "on-failure", "on-replace", "pod-replacement-policy", "started",
-       "running", "waiting", "gave-back", "token", "run-uid", "pending-timeout"});
+       "running", "waiting", "gave-back", "token", "run-uid", "pending-timeout", "on-close", "used-timeout"});
   return std::ranges::contains(reserved, name);
 }
 

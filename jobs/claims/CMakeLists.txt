@@ -9,9 +9,11 @@ konductor_library(jobs_claims
     imposed_limits.cpp
     managed_claim.cpp
     requirements.cpp
+    on_close.cpp
     own_primitive.cpp
     pending_holder.cpp
     pod_rules.cpp
+    used_timeout.cpp
     wait_options.cpp
     wait_queues.cpp
     watched_primitive.cpp
@@ -26,9 +28,11 @@ konductor_library(jobs_claims
     imposed_limits.hpp
     managed_claim.hpp
     requirements.hpp
+    on_close.hpp
     own_primitive.hpp
     pending_holder.hpp
     pod_rules.hpp
+    used_timeout.hpp
     wait_options.hpp
     wait_queues.hpp
     watched_primitive.hpp

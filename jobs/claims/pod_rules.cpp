@@ -1,6 +1,7 @@
 #include "jobs/claims/pod_rules.hpp"
 
 #include "core/model/reasons.hpp"
+#include "jobs/claims/imposed_limits.hpp"
 #include "jobs/claims/reasons.hpp"
 #include "jobs/workloads/annotation_values.hpp"
 #include "jobs/workloads/imposed.hpp"
@@ -110,6 +111,23 @@ std::optional<core::PlanEvent> pod_group_event(const Workload& pod, const std::v
           "the Pod belongs to the group {}, but each Pod asks for {} by itself. If the group must run together, "
           "it can get only a part and hold that for ever. Let only one of its Pods ask, or a suspended workload",
           kube::quoted(pod.pod_group), to_string(*held))};
+}
+
+std::optional<core::PlanEvent> waiting_replica_event(const Workload& pod,
+                                                     const std::vector<Requirement>& requirements) {
+  const auto closed =
+      std::ranges::find_if(requirements, [](const Requirement& item) { return item.closing().is_closed; });
+  if (pod.replica_of.empty() || !pod.is_waiting() || closed == requirements.end()) return std::nullopt;
+  const std::string fix =
+      closed->imposed
+          ? fmt::format("Ask the cluster's administrators to exempt such Pods from the {}", to_string(*closed->imposed))
+          : fmt::format("Remove {} from the Pod template, and limit rollouts with `kondctl {} run` or a hook instead",
+                        to_string(*closed), closed->kind->display_name());
+  return core::PlanEvent{
+      /*warning=*/true, replica_waits_reason,
+      fmt::format("{} lacks this replica until {} opens. The replacement of each evicted Pod waits too. {}. To "
+                  "start this Pod now, remove its scheduling gates",
+                  pod.replica_of, to_string(*closed), fix)};
 }
 
 core::PlanEvent needs_renewal_event(const Requirement& requirement) {

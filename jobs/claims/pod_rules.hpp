@@ -39,4 +39,8 @@ void hide_later_gates(Workload& pod);
 
 [[nodiscard]] core::PlanEvent needs_renewal_event(const Requirement& requirement);
 
+/// Returns a Warning if the Pod is a replica of a service, and waits for a primitive that is closed.
+[[nodiscard]] std::optional<core::PlanEvent> waiting_replica_event(const Workload& pod,
+                                                                   const std::vector<Requirement>& requirements);
+
 }  // namespace konductor::jobs

@@ -31,12 +31,20 @@ inline constexpr const char* needs_renewal = "NeedsRenewal";
 /// hold them forever. Let one Pod request all units, or use a suspended workload.
 inline constexpr const char* part_of_pod_group_reason = "PartOfPodGroup";
 
+/// Running workload: A Pod of a Deployment, a StatefulSet or a similar controller waits for a primitive that is closed,
+/// so [a replica is missing](docs/pods.md#a-replica-waits-for-a-window) until the next opening.
+inline constexpr const char* replica_waits_reason = "ReplicaWaitsForOpening";
+
 /// Running workload: Kueue may start the workload after its primitive has closed. Name the primitive in a scheduling
 /// gate of the Pod template instead.
 inline constexpr const char* start_may_be_late_reason = "StartMayBeLate";
 
 /// Normal: Konductor has started the workload. The message has the fencing token.
 inline constexpr const char* started_reason = "Started";
+
+/// Normal: Konductor has suspended a Job with the annotation
+/// [`on-close: stop`](docs/jobs.md#stop-a-job-when-its-window-closes). The Job waits for the next opening.
+inline constexpr const char* stopped_at_closing_reason = "StoppedAtClosing";
 
 /// Running workload: A controller has created the Job without `suspend: true`, or somebody else has removed the Pod's
 /// scheduling gates. The workload may exceed a limit.

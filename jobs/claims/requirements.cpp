@@ -7,6 +7,7 @@
 #include "jobs/claims/eligibility.hpp"
 #include "jobs/claims/ignored_annotations.hpp"
 #include "jobs/claims/imposed_limits.hpp"
+#include "jobs/claims/on_close.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/annotation_values.hpp"
@@ -456,10 +457,9 @@ Requirements requirements_of(const Workload& workload, Kinds kinds) {
     state.refuse(*reason);
   const auto [options, error] = has_label ? wait_options_of(workload) : ParsedWaitOptions{};
   if (error) state.refuse(*error);
-  if (is_pod) {
-    if (const auto problem = find_pod_requirement_problem(workload, state.requirements, options))
-      state.refuse(*problem);
-  }
+  const auto problem = is_pod ? find_pod_requirement_problem(workload, state.requirements, options)
+                              : find_on_close_problem(state.requirements, options);
+  if (problem) state.refuse(*problem);
   if (state.error) return {{}, core::PlanEvent{/*warning=*/true, invalid_request, *state.error}, options};
   if (auto event = other_gates_event(workload)) return {{}, std::move(event), options};
   if (!state.requirements.empty() && !workload.wants_pods)

@@ -58,6 +58,8 @@ struct Requirement {
   /// While this is true, the workload holds no grant and asks for none. An open phase lets it only ask: the phase may
   /// be stale, so the start still needs a fresh grant.
   [[nodiscard]] bool is_closed() const { return kind->closes && !is_open; }
+  /// The result stops nothing if the primitive is missing, or if its kind never `closes`.
+  [[nodiscard]] core::Closing closing() const { return watched == nullptr ? core::Closing{} : watched->state.closing; }
   /// Returns whether this is an own primitive (see own_primitive.hpp).
   [[nodiscard]] bool is_own() const { return !items.empty(); }
   /// Returns `items` as one string. The own primitive stores this string, and lists are compared by its fingerprint.

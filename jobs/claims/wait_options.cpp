@@ -27,10 +27,24 @@ std::string read_ready_timeout(const std::string& value, WaitOptions& options) {
   return {};
 }
 
+std::string read_on_close(const Workload& workload, const std::string& value, WaitOptions& options) {
+  if (workload.type->is_pod())
+    return "Konductor cannot end a Pod. Put the annotation on a suspended Job, or run the command under kondctl's "
+           "`run --on-close stop`";
+  if (!workload.type->is_batch_job())
+    return fmt::format("Konductor stops only batch/v1 Jobs at a closing, so remove the annotation from the {}",
+                       workload.type->kind);
+  if (workload.is_managed_by_kueue()) return "Kueue would resume the Job at once, so remove the annotation";
+  if (value != "stop") return "write stop. Without the annotation, the Job continues after a closing";
+  options.stops_at_closing = true;
+  return {};
+}
+
 /// Ignores a key that is no option.
 std::string read_option(const Workload& workload, const std::string& key, const std::string& value,
                         WaitOptions& options) {
   if (key == timeout_annotation) return read_timeout(value, options);
+  if (key == on_close_annotation) return read_on_close(workload, value, options);
   if (key == pending_timeout_annotation) {
     const auto timeout = parse_pending_timeout(value);
     options.pending_timeout = timeout ? *timeout : no_pending_timeout;  // a mistyped "never" must not fail the Job

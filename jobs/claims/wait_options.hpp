@@ -22,12 +22,15 @@ struct WaitOptions {
   bool ends_when_replaced = false;            // cancel the running workload if newer work supersedes it
   /// A started Job fails if no container starts within this time. Absent: the default of `konductor jobs` applies.
   std::optional<kube::Duration> pending_timeout = {};
+  bool stops_at_closing = false;  // suspend the running Job when one of its primitives closes
   // Only for Pods.
   bool holds_until_ready = false;                    // the Pod releases its grants when it is ready
   std::optional<kube::Duration> ready_timeout = {};  // it also releases them this long after its gates opened
 
   /// Returns whether the workload must start now or fail.
   [[nodiscard]] bool forbids_waiting() const { return timeout == kube::Duration{0}; }
+  /// Returns whether the workload has a timeout that does not count the time in which a primitive is closed.
+  [[nodiscard]] bool counts_only_open_time() const { return stops_at_closing && timeout > kube::Duration{0}; }
 };
 
 /// Parses a duration or "never", in any letter case. The error has only advice, such as "write a duration ...".

@@ -24,7 +24,7 @@ std::optional<WatchedPrimitive::Condition> true_condition(const nlohmann::json& 
 
 void read_closing(const nlohmann::json& object, WatchedPrimitive& watched) {
   auto& state = watched.state;
-  if (core::is_undecidable(object)) state.is_open = false;
+  if (state.is_undecidable) state.is_open = false;
   if (state.is_open) return;
   state.why_closed = watched.message;
   if (const auto until = kube::parse_rfc3339(kube::text_at(object, "status.until"))) state.opens_at = *until;
@@ -56,6 +56,10 @@ WatchedPrimitive parse_watched_primitive(const nlohmann::json& object, const cor
   state.has_failed = verdict.kind == Verdict::failed;
   state.is_stale = !core::has_status(object) || core::has_stale_phase(object, kind.wait);
   state.served_round = served.empty() ? 0 : kube::integer_at(object, "status." + served).value_or(0);
+  if (kind.closes) {
+    state.closing = core::closing_of(object, kind);
+    state.is_undecidable = core::is_undecidable(object);
+  }
   // The conditions of a stale status are missing, or are about a previous spec.
   if (state.is_stale) return watched;
   state.stalled = true_condition(object, "Stalled");

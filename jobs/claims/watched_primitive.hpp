@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/model/allowed_namespaces.hpp"
+#include "core/model/closing.hpp"
 #include "core/model/kind.hpp"
 #include "core/model/plan.hpp"
 #include "kube/values/time.hpp"
@@ -41,7 +42,10 @@ struct WatchedPrimitive {
     std::optional<Condition> guessed;   // an object counts as ready only by a guess
     std::int64_t observed_generation = 0;
     bool needs_renewals = false;  // its spec.lifetime is TTL
-    // Only for a kind that `closes`, while the primitive is closed:
+    // Only for a kind that `closes`. These two follow the operator's last decision, even if that `is_stale`:
+    core::Closing closing;
+    bool is_undecidable = false;
+    // Only for such a kind, while the primitive is closed:
     std::string why_closed;                  // the same as `message`; for such a kind it changes rarely
     std::optional<kube::WallTime> opens_at;  // status.until, if the kind has that field
     bool operator==(const State&) const = default;

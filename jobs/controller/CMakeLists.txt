@@ -1,6 +1,7 @@
 konductor_library(jobs_controller
   SOURCES
     claim_acquirer.cpp
+    closing_check.cpp
     queue_places.cpp
     reconcile_queue.cpp
     explanation.cpp
@@ -21,6 +22,7 @@ konductor_library(jobs_controller
     workload_writer.cpp
   HEADERS
     claim_acquirer.hpp
+    closing_check.hpp
     queue_places.hpp
     reconcile_queue.hpp
     explanation.hpp

@@ -4,6 +4,7 @@
 #include "core/model/reasons.hpp"
 #include "core/model/unknown_field.hpp"
 #include "jobs/claims/imposed_limits.hpp"
+#include "jobs/claims/on_close.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/claims/reasons.hpp"
 #include "jobs/controller/failure.hpp"
@@ -283,7 +284,7 @@ Explanation explain(const Workload& workload, const Claims& claims, const Requir
     return {event ? event : requirements.event, lost_claim_event(workload, claims)};
   }
   if (requirements.event) return {workload.suspended || requirements.has_warning() ? requirements.event : std::nullopt};
-  if (!workload.suspended) return {on_running(workload, claims, requirements)};
+  if (!workload.suspended) return {on_running(workload, claims, requirements), find_ignored_on_close(requirements)};
   // The workload is suspended, and still has a claim that it has used or given back. That claim is released first.
   if (was_started_with_any(workload, claims)) return {};
   if (std::ranges::any_of(requirements.all, &Requirement::is_closed))

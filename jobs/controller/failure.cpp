@@ -1,5 +1,7 @@
 #include "jobs/controller/failure.hpp"
 
+#include "jobs/claims/used_timeout.hpp"
+
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -41,8 +43,10 @@ std::string awaited_clause(const Claims& claims, const Requirements& requirement
 }  // namespace
 
 std::optional<kube::WallTime> deadline_of(const Workload& workload, const Requirements& requirements) {
-  if (!workload.suspended || workload.is_over() || !workload.suspended_since || !requirements.options.timeout)
-    return std::nullopt;
+  if (!workload.suspended || workload.is_over() || !requirements.options.timeout) return std::nullopt;
+  if (requirements.options.counts_only_open_time())
+    return used_timeout_of(workload).expiry_of(*requirements.options.timeout);
+  if (!workload.suspended_since) return std::nullopt;
   // A workload that must start now needs time to ask. This deadline ends its wait if it gets no answer.
   if (requirements.options.forbids_waiting()) return *workload.suspended_since + std::chrono::minutes{1};
   return *workload.suspended_since + *requirements.options.timeout;

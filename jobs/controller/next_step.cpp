@@ -1,6 +1,7 @@
 #include "jobs/controller/next_step.hpp"
 
 #include "core/model/work_result.hpp"
+#include "jobs/claims/on_close.hpp"
 #include "jobs/controller/failure.hpp"
 #include "jobs/controller/running_pod.hpp"
 
@@ -55,6 +56,11 @@ bool may_run_again(const Workload* workload) {
   return workload != nullptr && !workload->deleting && workload->type->can_restart;
 }
 
+/// A grant outlasts the closing by seconds. It must not start a Job that would be stopped at once.
+Step unless_stopped(const Step& step, const Requirements& requirements, kube::WallTime now) {
+  return step.kind == Step::Kind::start && stopping_requirement(requirements, now) != nullptr ? Step{} : step;
+}
+
 }  // namespace
 
 bool was_started_with(const Workload& workload, const ManagedClaim& claim) {
@@ -84,7 +90,7 @@ Step next_step(const Workload* workload, const Claims& claims, const Requirement
   if (workload->type->is_batch_job() && done_claim(claims, requirements) != nullptr) return {Step::Kind::complete};
   if (const auto failure = failure_of(*workload, claims, requirements, context); failure && failure->ends_workload)
     return {Step::Kind::fail};
-  return next_claim_step(claims, requirements, context);
+  return unless_stopped(next_claim_step(claims, requirements, context), requirements, context.now);
 }
 
 }  // namespace konductor::jobs

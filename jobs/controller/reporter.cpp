@@ -2,6 +2,7 @@
 
 #include "core/model/event_write.hpp"
 #include "core/model/reasons.hpp"
+#include "jobs/claims/pod_rules.hpp"
 #include "jobs/controller/workload_calls.hpp"
 #include "jobs/controller/workload_patches.hpp"
 #include "jobs/workloads/trimming.hpp"
@@ -18,8 +19,9 @@ namespace {
 
 using core::PlanEvent;
 
-constexpr auto refusal_pause = std::chrono::seconds{10};     // minimum time between two writes about a refused start
-constexpr auto refusal_refresh = std::chrono::minutes{20};   // repeats the Event, which expires after an hour
+constexpr auto refusal_pause = std::chrono::seconds{10};  // minimum time between two writes about a refused start
+constexpr auto event_refresh = std::chrono::minutes{20};  // repeats an Event, which expires after an hour
+constexpr kube::Duration rate_limit_pause = std::chrono::seconds{10};
 constexpr kube::Duration max_timer = std::chrono::hours{1};  // a time in a status may be centuries away
 constexpr std::size_t max_position = 1000;                   // counting the claims ahead stops here
 constexpr std::size_t max_published = 256;  // Events remembered per workload; older ones may be published again
@@ -54,6 +56,7 @@ std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requir
   remember_annotated_event(workload);
   if (workload.suspended && !workload.is_over())
     for (const auto& warning : warnings_about(workload, requirements)) publish(key, warning, now);
+  if (const auto warning = waiting_replica_event(workload, requirements.all)) publish_repeatedly(key, *warning, now);
 
   // A dependency cycle is reported only if nothing else is wrong.
   const auto cycle = explanation.is_warning() ? std::vector<std::string>{} : parts_.view.cycle_of(workload);
@@ -87,6 +90,17 @@ std::optional<PlanEvent> Reporter::report(const Workload& workload, const Requir
       for (const auto& other : parts_.view.work_order().tied_with(workload, requirement)) publish(other, event, now);
   }
   return event;
+}
+
+/// For a Warning that the waiting_annotation does not show, and that may apply for days.
+void Reporter::publish_repeatedly(const std::string& key, const PlanEvent& event, kube::Now now) {
+  PerWorkload& state = workloads_[key];
+  if (now.mono >= state.repeat_at) {
+    state.published.erase(hash_of(event));
+    const kube::Duration pause = publish(key, event, now) ? kube::Duration{event_refresh} : rate_limit_pause;
+    state.repeat_at = now.mono + pause;
+  }
+  parts_.due.add(key, state.repeat_at);
 }
 
 /// The annotation shows which Event a previous leader has published last.
@@ -134,7 +148,7 @@ void Reporter::report_refusal(const Workload& workload, const PlanEvent& refusal
   // The Event is repeated soon if the workload or the message has changed, and otherwise only before it expires.
   std::string version = workload.resource_version + refusal.message;
   const bool is_unchanged = version == state.refused_state;
-  const kube::Duration pause = is_unchanged ? refusal_refresh : refusal_pause;
+  const kube::Duration pause = is_unchanged ? event_refresh : refusal_pause;
   if (now.mono < state.refusal_published + pause) return;
   // publish() would skip an Event that it remembers.
   state.published.erase(hash_of(refusal));
@@ -237,7 +251,7 @@ bool Reporter::annotate(const Workload& workload, const std::optional<PlanEvent>
     if (is_refusal) workloads_[key].refusal_annotated = then.mono;
   });
   call.lane = Call::Lane::annotation;
-  parts_.outbox.send(std::move(call), annotate_waiting(workload, text));
+  parts_.outbox.send(std::move(call), set_annotation(workload, waiting_annotation, text));
   return true;
 }
 

@@ -56,12 +56,14 @@ class Reporter {
     std::string refused_state;         // resourceVersion and message at the last Event about a refused start
     kube::MonoTime refusal_published = kube::MonoTime::min();
     kube::MonoTime refusal_annotated = kube::MonoTime::min();
+    kube::MonoTime repeat_at = kube::MonoTime::min();  // for publish_repeatedly()
   };
   struct EventRates {  // Events over these limits are dropped
     kube::Pacer normal;
     kube::Pacer warnings;  // separate, so that many waiting workloads displace no Warning
   };
 
+  void publish_repeatedly(const std::string& key, const core::PlanEvent& event, kube::Now now);
   void remember_annotated_event(const Workload& workload);
   bool is_passing(const Workload& workload, const Requirements& requirements, const core::PlanEvent& event,
                   kube::MonoTime now);

@@ -105,10 +105,12 @@ void WorkloadMachine::reconcile(const std::string& key, Now now) {
   // Only a claim shows the workload so far, so a GET must find out whether it exists. It has a claim, as it is not
   // idle.
   if (!known->workload && !known->is_gone) return fetch_workload(view_, outbox_, known->claims.front());
+  if (may_ask && closing_.stop_if_closed(*known->workload, now)) return;
   const auto requirements = known->workload ? view_.requirements_of(*known->workload) : Requirements{};
   const auto unlisted = may_ask ? view_.unsynced(*known->workload, requirements.all) : WorkloadView::Unsynced{};
   if (unlisted.kind == nullptr) {
     take_step(key, *known, requirements, now);
+    if (may_ask && !outbox_.is_busy(key)) closing_.count_timeout(*known->workload, requirements, now);
   } else if (unlisted.error && known->workload->suspended) {
     const core::PlanEvent reason{
         /*warning=*/false, core::waiting_reason,

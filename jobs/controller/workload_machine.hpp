@@ -1,6 +1,7 @@
 #pragma once
 
 #include "jobs/controller/claim_acquirer.hpp"
+#include "jobs/controller/closing_check.hpp"
 #include "jobs/controller/next_step.hpp"
 #include "jobs/controller/pending_check.hpp"
 #include "jobs/controller/reporter.hpp"
@@ -77,6 +78,7 @@ class WorkloadMachine {
   TerminationCheck termination_{{settings_, view_, outbox_, due_}};
   StartCheck starts_{{settings_, view_, outbox_, due_}};
   PendingCheck pending_{{settings_, view_, outbox_, due_}, reporter_};
+  ClosingCheck closing_{{settings_, view_, outbox_, due_}, reporter_};
   WorkloadWriter writer_{{view_, outbox_, claims_, termination_, reporter_, starts_}};
   std::map<std::string, StepError> step_errors_;  // by workload key
   bool leading_ = false;

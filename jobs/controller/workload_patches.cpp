@@ -36,6 +36,7 @@ json resume_patch(const Workload& workload) {
   json patch = workload.is_managed_by_kueue() ? json::object() : hold_patch(*workload.type, workload.type->hold.start);
   json& annotations = patch["metadata"]["annotations"];
   if (workload.is_managed_by_kueue() || !workload.type->hold.ends_pods) annotations[running_annotation] = workload.uid;
+  if (workload.has_annotation(used_timeout_annotation)) annotations[used_timeout_annotation] = nullptr;
   // The workloads that this workload creates inherit the label, so that their Pods can be found when it ends.
   if (workload.type->pods.nested) patch["metadata"]["labels"][run_label] = workload.uid;
   // Remove our name even if Kueue does not start this workload: its Pods may inherit the annotation.
@@ -184,6 +185,12 @@ kube::Request suspend_workload(const Workload& workload) {
   return patch_workload(workload, std::move(patch));
 }
 
+kube::Request stop_at_closing(const Workload& job) {
+  json patch = hold_patch(*job.type, job.type->hold.value);
+  if (!job.has_annotation(stop_annotation)) patch["metadata"]["annotations"][stop_annotation] = stop_of_closing;
+  return patch_workload(job, std::move(patch));
+}
+
 kube::Request mark_claim_spent(const Workload& workload, const ManagedClaim& claim, bool gave_back) {
   std::string started(workload.annotation(started_annotation));
   add_to_list(started, claim.claim.metadata.uid);
@@ -209,9 +216,8 @@ kube::Request complete_job(const Workload& job, const core::PlanEvent& why, kube
   return end_job(job, {"SuccessCriteriaMet", "Complete"}, why, time, {{"completionTime", time}});
 }
 
-kube::Request annotate_waiting(const Workload& workload, const std::string& text) {
-  return patch_workload(workload,
-                        {{"metadata", {{"annotations", {{waiting_annotation, text.empty() ? json() : json(text)}}}}}});
+kube::Request set_annotation(const Workload& workload, const char* key, const std::string& text) {
+  return patch_workload(workload, {{"metadata", {{"annotations", {{key, text.empty() ? json() : json(text)}}}}}});
 }
 
 }  // namespace konductor::jobs

@@ -29,6 +29,8 @@ namespace konductor::jobs {
 [[nodiscard]] std::optional<std::string> undone_part_of_start(const Workload& workload, const nlohmann::json& written);
 /// Suspends a workload whose run is over, unless Kueue manages it, and removes its running_annotation.
 [[nodiscard]] kube::Request suspend_workload(const Workload& workload);
+/// Suspends a running Job, and gives it the stop_annotation unless it has one.
+[[nodiscard]] kube::Request stop_at_closing(const Workload& job);
 
 /// Lists the claim in the started_annotation, so that no replica uses it. `gave_back`: also count that on the workload.
 [[nodiscard]] kube::Request mark_claim_spent(const Workload& workload, const ManagedClaim& claim,
@@ -38,7 +40,7 @@ namespace konductor::jobs {
 /// Marks a suspended batch/v1 Job as complete. It never gets a Pod.
 [[nodiscard]] kube::Request complete_job(const Workload& job, const core::PlanEvent& why, kube::WallTime now);
 
-/// Sets the waiting_annotation. An empty string removes it.
-[[nodiscard]] kube::Request annotate_waiting(const Workload& workload, const std::string& text);
+/// An empty string removes the annotation.
+[[nodiscard]] kube::Request set_annotation(const Workload& workload, const char* key, const std::string& text);
 
 }  // namespace konductor::jobs

@@ -2,6 +2,7 @@
 
 #include "core/model/acquisition_order.hpp"
 #include "jobs/claims/claim_step.hpp"
+#include "jobs/claims/on_close.hpp"
 #include "jobs/claims/own_primitive.hpp"
 #include "jobs/claims/pod_rules.hpp"
 #include "jobs/workloads/pod.hpp"
@@ -18,7 +19,8 @@
 // The view has three jobs:
 // 1. It caches what the watches and the responses show.
 // 2. It finds the workloads that an event concerns. waits_ leads from a primitive to the workloads that wait for it,
-//    and work_order_ knows which waiting workloads a newer workload has overtaken.
+//    and work_order_ knows which waiting workloads a newer workload has overtaken. A running Job that is stopped at a
+//    closing counts as waiting for that primitive.
 // 3. It finds dependency cycles. A "dependent" is a Job or Pod whose own primitive waits for other workloads.
 namespace konductor::jobs {
 namespace {
@@ -35,6 +37,19 @@ bool reads_status(const Requirement& requirement) {
 /// A Pod (is_irrevocable) also watches a primitive that grants, to see changes of its spec.
 bool watches_primitive(const Requirement& requirement) {
   return reads_status(requirement) || (requirement.is_irrevocable && requirement.kind->mode == Mode::granted);
+}
+
+/// Returns whether a change of a primitive or of a namespace can matter to the workload.
+bool follows_primitives(const KnownWorkload& known) {
+  return known.workload && (known.workload->suspended || known.workload->runs_until_closing());
+}
+
+/// A running Job follows only the primitives that can stop it.
+std::vector<Requirement> followed_requirements(const Workload& workload, Kinds kinds) {
+  if (workload.suspended) return requirements_of(workload, kinds).all;
+  auto all = requirements_of(without_stop(workload), kinds).all;
+  std::erase_if(all, [](const Requirement& requirement) { return !requirement.kind->closes; });
+  return all;
 }
 
 std::size_t hash_of(const kube::NamespacedName& name) {
@@ -104,7 +119,9 @@ Keys WorkloadView::on_workload(const ViewEvent& event, std::size_t type) {
   const bool was_gated =
       workload_type.is_pod() && (workload->has_annotation(opened_annotation) || has_skipped_rule(*workload));
   const bool asks = !workload->is_over() && (!requirements.all.empty() || requirements.event || was_gated);
-  if (!is_known && !workload->must_suspend_again() && !asks) return changed;
+  const bool may_need_write =
+      workload->must_suspend_again() || workload->runs_until_closing() || workload->has_stop_of_closing();
+  if (!is_known && !may_need_write && !asks) return changed;
   store(std::move(*workload), tracker.number());
   changed.push_back(key);
   return changed;
@@ -173,7 +190,7 @@ Keys WorkloadView::on_namespace(const ViewEvent& event) {
   Keys waiting;
   for (const std::string& ns : changed)
     for (const auto& [key, known] : of_namespace(workloads_, ns))
-      if (known.workload && known.workload->suspended) waiting.push_back(key);
+      if (follows_primitives(known)) waiting.push_back(key);
   return waiting;
 }
 
@@ -204,7 +221,7 @@ void WorkloadView::store(Workload workload, std::uint64_t list) {
   }
   drop_unread_labels(workload);
   known.workload = std::move(workload);
-  index(entry, /*is_waiting=*/known.workload->suspended && !known.workload->is_over());
+  index(entry, /*is_waiting=*/follows_primitives(known) && !known.workload->is_over());
 }
 
 /// Updates waits_ and the indexes of dependencies. Call it before the entry loses its `workload`.
@@ -212,9 +229,9 @@ void WorkloadView::index(std::pair<const std::string, KnownWorkload>& entry, boo
   auto& [key, known] = entry;
   if (!known.workload) return;
   for (const std::size_t hash : std::exchange(known.primitives, {})) waits_.erase({hash, key});
-  const Requirements requirements = is_waiting ? jobs::requirements_of(*known.workload, kinds_) : Requirements{};
+  const auto requirements = is_waiting ? followed_requirements(*known.workload, kinds_) : std::vector<Requirement>{};
   const Requirement* own = nullptr;
-  for (const auto& requirement : requirements.all) {
+  for (const auto& requirement : requirements) {
     if (!watches_primitive(requirement)) continue;
     const std::size_t hash = hash_of(primitive_key(*known.workload, requirement));
     known.primitives.push_back(hash);
@@ -462,7 +479,7 @@ WorkloadView::Unsynced WorkloadView::unsynced(const Workload& workload,
 Keys WorkloadView::waiting_workloads() const {
   Keys waiting;
   for (const auto& [key, known] : workloads_)
-    if (known.workload && known.workload->suspended) waiting.push_back(key);
+    if (follows_primitives(known)) waiting.push_back(key);
   return waiting;
 }
 

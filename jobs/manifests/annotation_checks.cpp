@@ -47,6 +47,20 @@ std::string kinds_without(Types types, bool (*test)(const WorkloadType&)) {
   return core::cel_list(names);
 }
 
+/// Only the controller knows all kinds, and so only the controller checks the primitives that the Job names.
+std::vector<AnnotationCheck> checks_of_on_close() {
+  const auto has_no_zero_timeout = fmt::format("!({} in variables.notes) || {}.matches('[1-9]')",
+                                               core::cel_text(timeout_annotation), value_of(timeout_annotation));
+  return {check(on_close_annotation, "request.kind.group == 'batch'",
+                "removed, because Konductor stops only batch/v1 Jobs at a closing"),
+          check(on_close_annotation, fmt::format("!({} in variables.labels)", core::cel_text(queue_label)),
+                "removed, because Kueue starts this Job, and would resume it at once"),
+          check(on_close_annotation, is_like(on_close_annotation, "stop"),
+                "stop. Without the annotation, the Job continues after a closing"),
+          check(on_close_annotation, has_no_zero_timeout,
+                "removed, because a Job with a timeout of 0s cannot wait for the next opening")};
+}
+
 std::vector<AnnotationCheck> checks_of_options(Types types) {
   const auto cannot_be_cancelled = kinds_without(types, [](const WorkloadType& type) { return type.can_be_failed(); });
   return {check(timeout_annotation, is_like(timeout_annotation, fmt::format("0|{}", duration)),
@@ -124,6 +138,7 @@ std::vector<AnnotationCheck> units_checks(const std::string& key, Types types) {
 
 std::vector<AnnotationCheck> annotation_checks(std::span<const core::KindDeclaration> kinds, Types types) {
   auto checks = checks_of_options(types);
+  std::ranges::move(checks_of_on_close(), std::back_inserter(checks));
   for (const auto& kind : core::sorted_by_name(kinds)) {
     std::ranges::move(checks_of_kind(kind, types), std::back_inserter(checks));
     // Only the plugin knows the syntax of the items.

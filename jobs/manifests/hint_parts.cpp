@@ -35,6 +35,7 @@ constexpr const char* declared_annotations = "job-annotations";
 constexpr const char* declared_outputs = "job-outputs";
 constexpr const char* declared_kinds = "job-kinds";
 constexpr const char* declared_taken_kinds = "job-taken-kinds";
+constexpr const char* declared_closing_kinds = "job-closing-kinds";
 
 /// Returns the names by which a list in an annotation can refer to the kind. The usual name is first.
 std::vector<std::string> names_in_lists(const core::KindDeclaration& kind) {
@@ -62,6 +63,7 @@ std::map<std::string, Keys> declared_by(std::span<const core::KindDeclaration> k
     const std::string names = fmt::to_string(fmt::join(names_in_lists(kind), ","));
     all[declared_kinds].insert(names);
     if (limits_work(kind)) all[declared_taken_kinds].insert(names);
+    if (kind.closes) all[declared_closing_kinds].insert(names);
   }
   return all;
 }
@@ -120,7 +122,8 @@ json with_key_variables(std::span<const core::KindDeclaration> kinds, const json
        core::named("outputKeys", known(declared_outputs)),
        // The role of a plugin from before release 0.5.0 names its kinds only by their labels.
        core::named("kindNames", names(declared_kinds) + " + variables.labelKeys.map(k, [k.split('/')[1]])"),
-       core::named("takenKinds", names(declared_taken_kinds))});
+       core::named("takenKinds", names(declared_taken_kinds)),
+       core::named("closingKinds", names(declared_closing_kinds))});
   for (const json& variable : more) variables.push_back(variable);
   return variables;
 }

@@ -37,6 +37,7 @@ std::string is_announced(const char* policy);  // CEL, with the variables of wit
 /// - onlyOnJobs, onlyOnPods: Konductor's annotations that apply only to Jobs, or only to Pods
 /// - outputKeys: the keys that Konductor writes
 /// - kindNames, takenKinds: the names of each kind, and of each kind that limits only workloads that take a grant
+/// - closingKinds: the names of each kind that `closes`
 nlohmann::json with_key_variables(std::span<const core::KindDeclaration> kinds, const nlohmann::json& more);
 
 /// CEL: the installed `konductor jobs` or `konductor pods` may start this type. `group` and `plural` are expressions.

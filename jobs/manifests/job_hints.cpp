@@ -70,6 +70,17 @@ json hint_variables() {
        core::named("installed", may_start("'batch'", "'jobs'"))});
 }
 
+/// A plugin can add a kind that closes, so job_checks() cannot refuse such a Job.
+json hint_of_on_close(std::span<const core::KindDeclaration> kinds) {
+  return hint(fmt::format("!variables.hasLabel || !('{}' in variables.notes) || "
+                          "variables.closingKinds.exists(n, n.exists(k, '{}' + k in variables.labels)) || size({}) > 0",
+                          on_close_annotation, prefix, cel_closing_items(kinds, "variables.notes")),
+              fmt::format("'this Job has the annotation {}, but names no primitive that closes, so it never starts. "
+                          "Name one in ' + variables.place + '.labels. The kinds that close are ' + "
+                          "variables.closingKinds.map(n, n[0]).join(', ')",
+                          on_close_annotation));
+}
+
 json hints() {
   Keys without_kueue;  // the types of which Kueue admits only the Pods
   for (const auto& type : built_in_types())
@@ -141,6 +152,7 @@ std::vector<json> job_hints(std::span<const core::KindDeclaration> kinds) {
                {"matchConditions", json::array({may_be_wrong})},
                {"variables", hint_variables()},
                {"validations", hints()}};
+  spec["validations"].push_back(hint_of_on_close(kinds));
   // Overwrite the variables of release 0.3.0, which no longer compile: server-side apply may keep them otherwise.
   for (const char* retired : {"keys", "unknown", "word", "same", "begun", "similar"})
     spec["variables"].push_back(core::named(retired, "[]"));

@@ -50,6 +50,9 @@ std::vector<KeyRow> rows_without_plugins() {
       annotation_row(On::job, timeout_annotation, "DURATION",
                      "The Job fails if it has waited this long, counted from its creation or its last suspension. "
                      "With `0s`, the Job starts now or fails."),
+      annotation_row(On::job, on_close_annotation, "stop",
+                     "The running Job is suspended when a primitive that it names closes, and waits for the next "
+                     "opening. Its `timeout` does not count the closed hours. Only for batch/v1 Jobs without Kueue."),
       annotation_row(On::job, pending_timeout_annotation, "DURATION|never",
                      "The Job fails if none of its containers has started this long after Konductor started the Job. "
                      "The value `never` turns off a default that the administrator has set."),

@@ -33,7 +33,8 @@ json types_with_pods() {
   json rules = json::array({core::resource_rule(pod_type().resource, created),
                             core::resource_rule({"batch", "v1", "jobs"}, created),
                             core::resource_rule({"batch", "v1", "cronjobs"}, written)});
-  for (const char* plural : {"deployments", "statefulsets", "daemonsets"})
+  rules.push_back(core::resource_rule({"", "v1", "replicationcontrollers"}, written));
+  for (const char* plural : {"deployments", "statefulsets", "daemonsets", "replicasets"})
     rules.push_back(core::resource_rule({"apps", "v1", plural}, written));
   return {{"resourceRules", std::move(rules)}};
 }
@@ -42,14 +43,15 @@ std::string names_pod_label() {
   return fmt::format("m.?labels[?'{0}'].hasValue() || m.?annotations[?'{0}'].hasValue()", pod_gate_label);
 }
 
-/// The match condition, which is all that an ordinary Pod costs. It skips owned Pods, whose template was checked.
+/// The match condition, which is all that an ordinary Pod costs. It skips owned Pods and ReplicaSets, whose template
+/// was checked.
 json may_mean_to_wait() {
   const auto has_our_annotation = any_key("m.?annotations", fmt::format("k.startsWith('{}')", prefix));
   const auto test = fmt::format(
       "has({}.spec.schedulingGates) || (request.resource.group != 'batch' ? {} : places.exists(m, {} || {}))",
       requested_pod, has_key_like_ours(), has_our_annotation, names_pod_label());
   return core::named("has-a-gate-or-our-key",
-                     "!(object.kind == 'Pod' && has(dyn(object).metadata.ownerReferences)) && " +
+                     "!(object.kind in ['Pod', 'ReplicaSet'] && has(dyn(object).metadata.ownerReferences)) && " +
                          is_small_and(native_metadata(), test));
 }
 
@@ -174,13 +176,27 @@ json pod_hint_checks() {
   });
 }
 
+/// Adds the variable `closing`, which has the scheduling gates and list items that make replicas wait for an opening.
+void add_replica_hint(std::span<const core::KindDeclaration> kinds, json& spec) {
+  spec["variables"].push_back(core::named(
+      "closing", fmt::format("variables.isJob || object.kind == 'Pod' || size(variables.ours) == 0 ? [] : "
+                             "variables.ours.filter(g, variables.closingKinds.exists(n, g.split('.{}')[0] in n)) + {}",
+                             prefix, cel_closing_items(kinds, "variables.notes"))));
+  spec["validations"].push_back(
+      hint("size(variables.closing) == 0",
+           "'each new Pod of this ' + object.kind + ' waits for ' + variables.closing[0] + ', so an evicted Pod is not "
+           "replaced until the next opening. To limit only rollouts, remove it from the Pod template, and let the "
+           "rollout wait instead: see docs/pods.md#a-replica-waits-for-a-window'"));
+}
+
 }  // namespace
 
 std::vector<json> pod_hints(std::span<const core::KindDeclaration> kinds) {
-  const json spec = {{"matchConstraints", types_with_pods()},
-                     {"matchConditions", json::array({may_mean_to_wait()})},
-                     {"variables", pod_hint_variables()},
-                     {"validations", pod_hint_checks()}};
+  json spec = {{"matchConstraints", types_with_pods()},
+               {"matchConditions", json::array({may_mean_to_wait()})},
+               {"variables", pod_hint_variables()},
+               {"validations", pod_hint_checks()}};
+  add_replica_hint(kinds, spec);
   // job_hints() checks the spelling on a Job and on its templates.
   const std::string metadata = "request.resource.group == 'batch' ? [] : " + native_metadata();
   return without_pods_of_templates(

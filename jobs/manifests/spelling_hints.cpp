@@ -61,10 +61,11 @@ std::string spelling_advice(WaitsBy waits_by) {
     suggestion = fmt::format("'the label ' + n + ': ' + {}", name);
   else
     suggestion = fmt::format("'the scheduling gate ' + n.split('/')[1] + '.{}' + {}", prefix, name);
-  // `w` is the last word of `k`. The first guess with a result wins: an annotation with that word; a kind in front of
-  // our domain; any key with the same word, the same first three letters, or the same last three.
+  // `w` is the last word of `k`. The first guess with a result wins: an annotation with that word, apart from
+  // hyphens; a kind in front of our domain; any key with the same word, the same first three letters, or the same last
+  // three.
   const std::vector<std::string> guesses = {
-      "variables.noteKeys.filter(n, n.endsWith('/' + w))",
+      "variables.noteKeys.filter(n, n.replace('-', '').endsWith('/' + w.replace('-', '').replace('_', '')))",
       fmt::format("variables.labelKeys.filter(n, n != '{}' && !k.startsWith('sync.') && n.contains('/' + "
                   "k.substring(0, 3))).map(n, {})",
                   wait_label, suggestion),
@@ -151,6 +152,16 @@ std::string cel_items(const std::string& list) {
       "{0}.lowerAscii().replace('.v1.', '.').replace('.{1}', '/').findAll('[^,[:space:]]+', {2})"
       ".filter(i, i.matches('^[a-z][a-z0-9.-]*/'))",
       list, prefix, max_hinted_items);
+}
+
+std::string cel_closing_items(std::span<const core::KindDeclaration> kinds, const std::string& annotations) {
+  std::vector<std::string> keys = {for_annotation};
+  for (const auto& kind : kinds)
+    if (!kind.for_job.word.empty()) keys.push_back(prefix + kind.for_job.word);
+  const auto lists = fmt::format("{}.map(k, string({}[?k].orValue(''))).join(',')", core::cel_list(keys), annotations);
+  // An item with a condition waits only until the primitive has been open once.
+  return core::cel_filter(cel_items(lists), "i",
+                          "!i.matches('[=:@{]') && variables.closingKinds.exists(n, i.split('/')[0] in n)");
 }
 
 json with_spelling_hints(std::span<const core::KindDeclaration> kinds, const std::string& metadata, WaitsBy waits_by,

@@ -19,6 +19,10 @@ std::string native_metadata();  // CEL: the same list for an object of Kubernete
 /// CEL: the KIND/NAME items among the first 1,000 items of the string `list`, in lower case and without our API group.
 std::string cel_items(const std::string& list);
 
+/// CEL: the items in the lists of these annotations that let a workload start only while a primitive is open. It needs
+/// the variables of with_key_variables().
+std::string cel_closing_items(std::span<const core::KindDeclaration> kinds, const std::string& annotations);
+
 enum class WaitsBy { label, scheduling_gate };
 
 /// Adds the warnings to the spec of a policy. `metadata` is CEL: the list of metadata blocks to check. The policy also

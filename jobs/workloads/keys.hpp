@@ -17,6 +17,10 @@ inline constexpr const char* wait_label = "sync.konductor.io/wait";
 inline constexpr const char* for_annotation = "sync.konductor.io/for";
 /// A workload with this annotation stays suspended. Users set it together with `spec.suspend: true`.
 inline constexpr const char* stop_annotation = "sync.konductor.io/stop";
+/// The value of a stop_annotation that Konductor has set itself, and may therefore remove.
+inline constexpr const char* stop_of_closing = "by-konductor-at-closing";
+/// With the value "stop", a running Job is suspended when a primitive that it names closes.
+inline constexpr const char* on_close_annotation = "sync.konductor.io/on-close";
 /// The workload's priority in the queue. A higher number is served first.
 inline constexpr const char* priority_annotation = "sync.konductor.io/priority";
 /// A Job fails if it has waited this long.
@@ -42,6 +46,8 @@ inline constexpr const char* running_annotation = "sync.konductor.io/running";
 inline constexpr const char* waiting_annotation = "sync.konductor.io/waiting";
 /// Counts the grants that the workload has given back since its last start, while it waited for another grant.
 inline constexpr const char* gave_back_annotation = "sync.konductor.io/gave-back";
+/// Counts for how long a Job with the on_close_annotation has waited since its last start: see UsedTimeout.
+inline constexpr const char* used_timeout_annotation = "sync.konductor.io/used-timeout";
 /// Set on the workload's Pods: the fencing tokens of its grants, separated by commas.
 inline constexpr const char* token_annotation = "sync.konductor.io/token";
 /// Has the UID of a started workload that can create workloads of its own type. They inherit the label.
@@ -59,9 +65,11 @@ inline constexpr const char* one_for_each_pod = "pods";
 // Users write the inputs, and Konductor writes the outputs.
 inline constexpr std::array input_annotations = {
     for_annotation,        stop_annotation,       priority_annotation,    timeout_annotation,
-    on_failure_annotation, on_replace_annotation, replacement_annotation, pending_timeout_annotation};
-inline constexpr std::array output_annotations = {started_annotation,   running_annotation, waiting_annotation,
-                                                  gave_back_annotation, token_annotation,   run_label};
+    on_failure_annotation, on_replace_annotation, replacement_annotation, pending_timeout_annotation,
+    on_close_annotation};
+inline constexpr std::array output_annotations = {started_annotation,     running_annotation, waiting_annotation,
+                                                  gave_back_annotation,   token_annotation,   run_label,
+                                                  used_timeout_annotation};
 
 /// Returns whether the plugin loader forbids plugins to use this key.
 constexpr bool is_reserved_key(std::string_view key) {

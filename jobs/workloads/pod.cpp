@@ -29,6 +29,16 @@ std::string pod_group_of(const nlohmann::json& object, const Workload& pod) {
   return name.starts_with("podgroup-") ? "" : std::string(name);
 }
 
+/// The restart policy covers the controllers of Kubernetes and those of other projects alike.
+std::string replicating_controller_of(const nlohmann::json& pod) {
+  const auto* owners = kube::find_path(pod, "metadata.ownerReferences");
+  if (owners == nullptr || kube::text_at(pod, "spec.restartPolicy") != "Always") return {};
+  for (const auto& owner : *owners)
+    if (kube::boolean_at(owner, "controller").value_or(false))
+      return kube::text_at(owner, "kind") + " " + kube::text_at(owner, "name");
+  return {};
+}
+
 }  // namespace
 
 const WorkloadType& pod_type() {
@@ -80,6 +90,7 @@ void read_pod_state(const nlohmann::json& object, Workload& pod) {
   pod.suspended = pod.has_suspend_value;
   // This reads labels and annotations of other controllers, so it must come before they are dropped.
   if (pod.suspended) pod.pod_group = pod_group_of(object, pod);
+  if (pod.suspended) pod.replica_of = replicating_controller_of(object);
   std::erase_if(pod.labels,
                 [](const auto& entry) { return !entry.first.starts_with(prefix) && entry.first != pod_gate_label; });
   std::erase_if(pod.annotations,

@@ -21,7 +21,8 @@ constexpr std::size_t max_name_bytes = 256;
 constexpr std::size_t max_other_gates = 64;
 
 /// Konductor itself writes these annotations. The limits ignore them, so that our own writes exceed no limit.
-constexpr std::array uncounted = {started_annotation, running_annotation, waiting_annotation, gave_back_annotation};
+constexpr std::array uncounted = {started_annotation, running_annotation, waiting_annotation, gave_back_annotation,
+                                  used_timeout_annotation};
 
 /// Misspelled keys count too, because they get a warning.
 bool is_our_key(std::string_view key) {
@@ -116,7 +117,7 @@ void trim(Workload& workload) {
   };
   if (!fits) std::erase_if(workload.labels, is_our_label);
   trim_gates(workload);
-  for (std::string* name : {&workload.pod_group, &workload.end_reason})
+  for (std::string* name : {&workload.pod_group, &workload.replica_of, &workload.end_reason})
     replace(*name, kube::cut_text(*name, max_name_bytes));
 }
 

@@ -135,6 +135,15 @@ bool Workload::must_suspend_again() const {
   return is_running || is_still_resumed;
 }
 
+bool Workload::runs_until_closing() const {
+  // A failing Job is losing its Pods anyway.
+  return type->is_batch_job() && has_annotation(on_close_annotation) && !has_suspend_value && !is_over() && !is_failing;
+}
+
+bool Workload::has_stop_of_closing() const {
+  return type->is_batch_job() && !is_over() && annotation(stop_annotation) == stop_of_closing;
+}
+
 StringMap annotations_of(const json& object) {
   StringMap texts;
   const json* all = kube::find_path(object, "metadata.annotations");

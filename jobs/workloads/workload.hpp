@@ -63,7 +63,8 @@ struct Workload {
   // Only Pods have these fields. A Pod is `suspended` while it has a scheduling gate of Konductor.
   std::vector<std::string> scheduling_gates;  // also those of other controllers
   std::string pod_group;                      // its gang-scheduling group; set only while it is gated
-  std::optional<PendingCause> pending;        // set if Konductor has opened its gates, and no container has started
+  std::string replica_of;  // "KIND NAME" of its controller, if it is meant to run for ever; only while it is gated
+  std::optional<PendingCause> pending;  // set if Konductor has opened its gates, and no container has started
   bool is_ready = false;
   bool is_of_job = false;  // a Job owns it, so it may inherit the annotations about the Job's grants
 
@@ -82,6 +83,10 @@ struct Workload {
   }
   /// Returns whether the run is over, but a user could restart or resume the workload without waiting for new claims.
   [[nodiscard]] bool must_suspend_again() const;
+  /// Returns whether the workload is a running Job that has the on_close_annotation, whether valid or not.
+  [[nodiscard]] bool runs_until_closing() const;
+  /// Returns whether the workload has a stop_annotation that Konductor has set, and has yet to remove.
+  [[nodiscard]] bool has_stop_of_closing() const;
   [[nodiscard]] bool has_annotation(std::string_view key) const { return annotations.contains(key); }
   [[nodiscard]] std::string_view annotation(std::string_view key) const {
     const auto found = annotations.find(key);

@@ -89,7 +89,7 @@ policies:
 - title: The policy that refuses a workload that would ignore its limit
   names: konductor-job-checks
   effects: [refuses]
-  reviewed: "4c1676b396a9"
+  reviewed: "9ada3527816d"
   does: |
     This policy checks workloads and CronJobs that have a label or annotation of Konductor, even if `konductor jobs` is not installed.
     It skips objects that a controller owns, that Velero restores, or that MultiKueue copies, so an existing CronJob continues to create its Jobs.
@@ -101,6 +101,7 @@ policies:
     - A CronJob that has such a label or annotation in its own metadata instead of in its Job template.
     - A Job or CronJob that has such a label or annotation only in a Pod template without a scheduling gate of Konductor.
     - A workload with a label of Konductor and an invalid annotation, such as `sync.konductor.io/timeout: 30min`.
+    - A workload with a label of Konductor and the annotation `sync.konductor.io/on-close`, if the workload is no Job or CronJob, has Kueue's label, or has a timeout of `0s`.
   down: It refuses the same requests.
 
 - title: Policies that keep a workload from starting too early

@@ -102,6 +102,7 @@ def test_the_runs_of_frameworks_are_checked_when_they_are_created(world: World, 
         said = kind(jobs).refusal(kind.unhold())
         assert f"set {kind.hold_path}: " in said and ("setting workloads" in said) is (kind is not controllers.JobSet), said
         assert "must be a duration" in kind(jobs).refusal(annotated(timeout="30min"))
+        assert "stops only batch/v1 Jobs" in kind(jobs).refusal(annotated(**{"on-close": "stop"}))
         running = kind(jobs).create(kind.unhold(), nested("metadata.labels", {LABEL: None}))
         assert not running.refusal(nested("metadata.labels", {LABEL: "q"})), "as Argo and Tekton label a run after its start"
     assert not controllers.TaskRun(jobs).refusal(controllers.TaskRun.unhold(), nested("metadata.labels", {"tekton.dev/pipelineRunUID": "1"}))
@@ -136,9 +137,18 @@ VALUES = [
     ("permits", "semaphore", NUMBERS), ("count", "pool", NUMBERS[-6:]), ("round", "barrier", NUMBERS), ("permits", "gate", ["two"]),
     ("mode", "rwlock", MODES), ("rwlock-mode", "rwlock", MODES),
     ("on-failure", "gate", ["Fail", " WAIT", "skip", ""]), ("on-replace", "gate", ["cancel", "Finish", "stop"]),
+    ("on-close", "window", ["stop", " Stop\n", "kill", "true", ""]),
     ("pod-replacement-policy", "gate", ["Failed", "terminatingOrFailed", "true"]),
     ("for", "gate", ["gate/a", " ,\nGates/a", "gate/a sem/b=2", "a", "key=a/b", "", " ,"]), ("after", "gate", ["job/a", "\n job/a,", "", " ,\n"]),
 ]
+
+
+def test_on_close_is_refused_where_the_job_could_not_wait_for_the_next_opening(world: World, ns: str) -> None:
+    nights, stop = {PREFIX + "window": "nights"}, {PREFIX + "on-close": "stop"}
+    assert not refusal_of_new(world, ns, cron_job(job("a", nights, {**stop, PREFIX + "timeout": "0.5h"})))
+    for body, words in ((job("a", {**nights, QUEUE: "team"}, {**stop, GATED_BY: OUR_GATE}), "Kueue starts this Job"),
+                        (job("a", nights, {**stop, PREFIX + "timeout": "0s"}), "a timeout of 0s")):
+        assert words in refusal_of_new(world, ns, body) and words in refusal_of_new(world, ns, cron_job(body))
 
 
 def mutations(values: list[str], count: int, dice: random.Random) -> Iterator[str]:

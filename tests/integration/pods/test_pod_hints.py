@@ -12,7 +12,7 @@ from harness.imposed import (
     printed_policies,
     served_versions,
 )
-from harness.jobs import LABEL, Object
+from harness.jobs import LABEL, OWNER, Object
 from harness.pipelines import PREFIX
 from harness.type_checks import type_warnings
 from harness.workloads import merged, nested
@@ -22,8 +22,9 @@ GATE, WAIT = f"semaphore.{PREFIX}q", f"{PREFIX}wait"
 UNTIL, AFTER, FOR, PERMITS = ({PREFIX + word: value} for word, value in (
     ("until", "Ready"), ("after", "job/a"), ("for", "lease/a, semaphore/q=2"), ("permits", "2")))
 # All that any release writes. A copy of a started workload has it.
-WRITTEN = {PREFIX + word: "1" for word in ("started", "running", "waiting", "gave-back", "token", "item", "opened-at")}
-APPS, JOBS = ("Deployment", "StatefulSet", "DaemonSet"), ("Job", "CronJob")
+WRITTEN = {PREFIX + word: "1" for word in ("started", "running", "waiting", "gave-back", "used-timeout", "token", "item", "opened-at")}
+NIGHTS, ON_CLOSE = f"window.{PREFIX}nights", {PREFIX + "on-close": "stop"}
+APPS, JOBS = ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"), ("Job", "CronJob")
 KINDS = ("Pod", *APPS, *JOBS)
 
 
@@ -58,6 +59,11 @@ RIGHT = [
     *(workload(kind, "kueue.x-k8s.io/admission", "example.com/konductor") for kind in KINDS),
     *(workload(kind, GATE, on_pod={**UNTIL, **AFTER, **PERMITS, PREFIX + "ready-timeout": "1m"}) for kind in KINDS),
     *(workload(kind, WAIT, on_pod=FOR) for kind in KINDS),
+    *(workload(kind, NIGHTS) for kind in ("Pod", *JOBS)),
+    workload("Deployment", WAIT, on_pod={PREFIX + "after": "window/nights=Open"}),
+    merged(workload("ReplicaSet", NIGHTS), nested("metadata.ownerReferences", [{**OWNER, "apiVersion": "apps/v1", "kind": "Deployment"}])),
+    workload("CronJob", labels={PREFIX + "window": "nights"}, annotations=ON_CLOSE),
+    *(workload("Job", labels={LABEL: "q"}, annotations={**ON_CLOSE, PREFIX + key: "Windows/team/nights"}) for key in ("for", "after")),
     workload("Pod", f"pool.{PREFIX}p", on_pod=FOR),
     *(workload(kind, GATE, on_pod=AFTER, labels={LABEL: "other"}, annotations=PERMITS) for kind in JOBS),
     merged(workload("Pod", LABEL), nested("metadata.labels", {"pod-template-hash": "a"})),  # its Deployment had the warning
@@ -65,6 +71,16 @@ RIGHT = [
 # An object, and words of its only warning.
 WRONG = [
     *((labelled(kind, "semaphore"), "neither KIND.NAME nor wait") for kind in ("Pod", "CronJob")),
+    *((workload(kind, GATE, NIGHTS), f"this {kind} waits for {NIGHTS}, so an evicted Pod is not replaced") for kind in APPS),
+    (merged(workload("ReplicaSet", NIGHTS), {"apiVersion": "v1", "kind": "ReplicationController", "spec": {"selector": None}}), "an evicted Pod"),
+    (labelled("Deployment", "window.nights"), "an evicted Pod"),
+    *((workload("StatefulSet", WAIT, on_pod={PREFIX + key: "window/team/nights"}), "waits for window/team/nights, so") for key in ("for", "after")),
+    (workload("CronJob", NIGHTS, labels={LABEL: "q"}, annotations=ON_CLOSE), "names no primitive that closes"),
+    (workload("Job", labels={LABEL: "q"}, annotations={**ON_CLOSE, PREFIX + "after": "window/nights=Open"}), "The kinds that close are window"),
+    (workload("Job", annotations=ON_CLOSE), "on-close has no effect without a label"),
+    (workload("Job", NIGHTS, annotations=ON_CLOSE), "on-close is only for Jobs that wait by a label"),
+    (workload("Pod", NIGHTS, on_pod=ON_CLOSE), "on-close is only for Jobs that wait by a label"),
+    (workload("Job", labels={PREFIX + "window": "nights"}, annotations={PREFIX + "onclose": "stop"}), f"{PREFIX}on-close?"),
     (labelled("Deployment", "semafore.q"), "names no kind that is installed"),
     (labelled("Job", "semaphore.q", labels={LABEL: "q"}), "the same object"),
     *((workload(kind, labels={POD_LABEL: "semaphore.q"}), "move it to spec.template.metadata.labels") for kind in ("Deployment", "Job")),

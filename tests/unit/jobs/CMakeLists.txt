@@ -12,6 +12,7 @@ konductor_test(NAME unit_jobs
     claims/requirements_test.cpp
     controller/neighbours_test.cpp
     controller/next_step_test.cpp
+    controller/on_close_test.cpp
     controller/other_namespaces_test.cpp
     claims/own_primitive_test.cpp
     controller/pending_check_test.cpp

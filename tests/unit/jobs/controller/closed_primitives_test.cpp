@@ -1,6 +1,4 @@
-// Workloads that need widget w, whose grants are held, and a door, whose kind `closes`.
-#include "tests/support/view_events.hpp"
-#include "tests/unit/jobs/job_bench.hpp"
+#include "tests/unit/jobs/door_bench.hpp"
 #include "tests/unit/jobs/pod_bench.hpp"
 
 #include <gmock/gmock.h>
@@ -14,60 +12,12 @@
 namespace konductor::test::closing {
 namespace {
 
-using nlohmann::json;
 using std::chrono::seconds;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
 constexpr const char* closed_until = "Normal Waiting: door d: it is closed until noon";
-
-std::vector<core::KindDeclaration> kinds(bool closes = true) {
-  std::vector all(3, widgets());
-  all[1].names = {"Door", "doors", "door", {}};
-  all[1].claim = {"Knock", "knocks", "knock", {}};
-  all[1].use_within = 5'000'000;
-  all[1].wait.open_phase = "Open";
-  all[1].wait.follows_spec = closes;
-  all[1].closes = closes;
-  all[2].names = {"Latch", "latches", "latch", {}};
-  all[2].mode = core::Mode::observed;
-  all[2].wait.open_phase = "Open";
-  all[2].for_job = {"after", "conditions", "object", "job"};
-  all[2].decide = [](const core::Observation&) -> Result<core::Plan> { return core::Plan{}; };
-  return all;
-}
-
-json condition(const char* type, const char* status, const char* reason, const char* message) {
-  return {{"type", type}, {"status", status}, {"reason", reason}, {"message", message}};
-}
-
-/// Its phase lasts for an hour from the beginning of the bench.
-json door(const std::string& phase, const std::string& name = "d") {
-  json made = Widget{.name = name, .uid = name}.object();
-  made["metadata"]["generation"] = 2;
-  made["status"] = {{"phase", phase}, {"observedGeneration", 2}, {"until", "1970-01-01T02:50:00+01:00"}};
-  if (phase == "Closed") made["status"]["conditions"][0] = condition("Open", "False", "X", "it is closed until noon");
-  return made;
-}
-
-JobObject job_for(const std::string& list) {
-  return {.labels = {{"sync.konductor.io/wait", "true"}}, .annotations = {{"sync.konductor.io/for", list}}};
-}
-
-class DoorBench : public JobBench {
- public:
-  explicit DoorBench(const std::vector<json>& doors, bool closes = true,
-                     std::span<const jobs::WorkloadType> types = jobs::default_types())
-      : JobBench(kinds(closes), types) {
-    for (const json& one : doors) show(one);
-    for (std::size_t kind = 0; kind < 3; ++kind) machine.on_primitive(kind, mark(kube::ViewEvent::Kind::synced));
-    machine.on_claim(1, mark(kube::ViewEvent::Kind::synced, 100));
-  }
-  /// Without this overload, g++ cannot tell whether `{door}` is a vector, or JSON that converts to a DoorBench.
-  explicit DoorBench(std::initializer_list<json> doors) : DoorBench(std::vector<json>(doors)) {}
-  void show(const json& object) { machine.on_primitive(1, event_about(kube::ViewEvent::Kind::apply, object)); }
-};
 
 TEST(ClosedPrimitive, is_taken_if_a_job_lists_it_as_a_dependency) {
   const std::vector<std::pair<const char*, const char*>> cases = {
@@ -125,6 +75,36 @@ TEST(ClosedPrimitive, lets_a_gated_pod_ask_for_nothing_until_it_opens) {
   EXPECT_THAT(bench.events, ElementsAre(closed_until));
   bench.show(door("Open"));
   EXPECT_EQ(about(bench.only()), "POST tickets");
+}
+
+TEST(ClosedPrimitive, gives_a_waiting_replica_a_warning_that_does_not_expire) {
+  struct Case {
+    const char* restart_policy;
+    bool has_controller;
+    const char* phase;
+    std::size_t warnings;
+  };
+  for (const Case& one : {Case{"Always", true, "Closed", 3}, Case{"OnFailure", true, "Closed", 0},
+                          Case{"Always", false, "Closed", 0}, Case{"Always", true, "Open", 0}}) {
+    DoorBench bench({door(one.phase)}, /*closes=*/true, jobs::pod_types());
+    json pod = gated::pod({"door.sync.konductor.io/d"});
+    pod["spec"]["restartPolicy"] = one.restart_policy;
+    pod["metadata"]["ownerReferences"][0] = {{"apiVersion", "apps/v1"},
+                                             {"kind", "StatefulSet"},
+                                             {"name", "db"},
+                                             {"uid", "s1"},
+                                             {"controller", one.has_controller}};
+    bench.machine.on_workload(mark(kube::ViewEvent::Kind::synced, 100));
+    bench.job(pod);
+    bench.machine.lead(true);
+    for (int minute = 0; minute < 59; ++minute) {
+      bench.work();
+      bench.pass(seconds{60});
+    }
+    EXPECT_THAT(bench.events, testing::Contains(HasSubstr("Warning ReplicaWaitsForOpening: StatefulSet db lacks this "
+                                                          "replica until door d opens"))
+                                  .Times(one.warnings));
+  }
 }
 
 TEST(ClosedPrimitive, starts_no_job_by_its_open_phase_alone) {
