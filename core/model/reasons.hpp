@@ -96,7 +96,8 @@ inline constexpr const char* pod_is_participant_reason = "PodIsParticipant";
 inline constexpr const char* invalid_spec = "InvalidSpec";
 
 /// Waiting claim: The operator cannot decide on the primitive, for example because its `spec` is invalid. Fix the cause
-/// that the message names. The work holds none of its other locks in the meantime.
+/// that the message names. The work holds none of its other locks in the meantime. A claim that may not wait is denied
+/// with this reason.
 inline constexpr const char* cannot_decide = "CannotDecide";
 
 /// Not ready: Somebody has edited `status.ledger`. [Reset the ledger](docs/troubleshooting.md#ledgerunreadable).
