@@ -30,7 +30,9 @@ std::unique_ptr<KubeClient> KubeClient::sibling(const asio::any_io_executor& exe
   TransportSettings settings = settings_;
   settings.max_connections = connections;
   settings.expects_stream = false;
-  return std::unique_ptr<KubeClient>(new KubeClient(executor, credentials_, std::move(settings)));
+  std::unique_ptr<KubeClient> other(new KubeClient(executor, credentials_, std::move(settings)));
+  other->clock_ = clock_;
+  return other;
 }
 
 KubeClient::KubeClient(const asio::any_io_executor& executor, std::shared_ptr<Credentials> credentials,
@@ -55,7 +57,7 @@ bool KubeClient::renew_after_tls_error(const Credentials::Snapshot& used, const 
 }
 
 void KubeClient::record_response(const Response& response, MonoTime sent) {
-  clock_.learn(response.date, sent, mono_now());
+  clock_->learn(response.date, sent, mono_now());
   if (response.status == status_throttled) ++throttled_;
   if (throttled_transport_ != nullptr) throttled_transport_->adapt_to(response);
   if (!on_warning_) return;
@@ -145,7 +147,7 @@ std::optional<std::string> KubeClient::find_delay_warning() const {
 
 Now KubeClient::now() {
   const auto mono = mono_now();
-  return {.mono = mono, .server = clock_.now(mono, wall_now())};
+  return {.mono = mono, .server = clock_->now(mono, wall_now())};
 }
 
 Now KubeClient::exact_now() {

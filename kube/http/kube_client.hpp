@@ -34,7 +34,8 @@ class KubeClient {
                                                     const ClusterAccess& access, const Environment& environment,
                                                     TransportSettings settings = {});
   /// Returns another client of the same server, with up to `connections` of its own. Both share the credentials: an
-  /// exec plugin runs once for both, and close() of either client kills the plugin.
+  /// exec plugin runs once for both, and close() of either client kills the plugin. They also share the server's time,
+  /// so that an idle client learns from the other's responses that the server's clock has jumped.
   [[nodiscard]] std::unique_ptr<KubeClient> sibling(const boost::asio::any_io_executor& executor,
                                                     std::size_t connections) const;
   ~KubeClient();
@@ -90,7 +91,7 @@ class KubeClient {
   std::shared_ptr<Credentials> credentials_;      // shared by all siblings
   HttpTransport* throttled_transport_ = nullptr;  // the transport that a 429 slows down; may be null
   std::uint64_t throttled_ = 0;
-  ServerClock clock_;
+  std::shared_ptr<ServerClock> clock_ = std::make_shared<ServerClock>();  // shared by all siblings
   std::optional<TransientRefusals> refusals_;
   std::function<void(const std::string& text)> on_warning_;  // may be empty
   std::string origin_;

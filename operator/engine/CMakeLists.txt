@@ -9,6 +9,7 @@ konductor_library(operator_engine
   HEADERS
     access_enforcer.hpp
     claim_reconciler.hpp
+    clock_jump_detector.hpp
     kind_machine.hpp
     kind_machine_impl.hpp
     pod_checker.hpp

@@ -189,6 +189,26 @@ void KindMachine::Impl::on_schemas(const core::KindSchemas& schemas, kube::MonoT
   for (const auto& name : fields_.on_schemas(schemas, requested_at)) primitives_.entry(name).on_input_change();
 }
 
+/// A plugin asks for its next decision in the server's time, so a jump of that clock makes these timers wrong. The
+/// deadlines of claims, such as TTLs, never depend on the server's time, and stay as they are.
+bool KindMachine::Impl::on_time(kube::Now now) {
+  if (!clock_jumps_.detect(now)) return false;
+  withholding_.on_clock_jump(now);
+  // A primitive that will never open or close again has no timer, but a clock that goes back can change its phase.
+  const bool affects_all = kind_.closes || withholding_.active_until();
+  bool has_enqueued = false;
+  for (const auto& [name, entry] : primitives_.entries()) {
+    if (!affects_all && !decider_.has_timer(entry)) continue;
+    primitives_.entry(name).enqueue();
+    has_enqueued = true;
+  }
+  if (has_enqueued && leading_)
+    journal_.log(Journal::Level::info,
+                 fmt::format("the API server's clock has jumped to {}, so the operator decides again",
+                             kube::to_rfc3339(now.server)));
+  return has_enqueued;
+}
+
 void KindMachine::Impl::lead(bool leading, kube::Now now) {
   const bool takes_over = leading && !leading_;
   if (takes_over) led_since_ = now.mono;
@@ -212,6 +232,7 @@ bool KindMachine::Impl::synced() const {
 }
 
 std::vector<Outgoing> KindMachine::Impl::work(kube::Now now) {
+  on_time(now);  // the round must not set timers by an offset that the detector has not seen
   if (kind_.mode == core::Mode::granted && withholding_.update(now)) {
     if (withholding_.active_until()) {
       const auto time = std::chrono::duration_cast<std::chrono::seconds>(settings_.withhold_grants);
@@ -336,6 +357,9 @@ bool KindMachine::begin_schema_read(kube::MonoTime now) {
 }
 void KindMachine::on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now) {
   impl_->on_response(id, response, now);
+}
+bool KindMachine::on_time(kube::Now now) {
+  return impl_->on_time(now);
 }
 void KindMachine::lead(bool leading, kube::Now now) {
   impl_->lead(leading, now);

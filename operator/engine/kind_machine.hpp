@@ -51,6 +51,9 @@ class KindMachine {
   /// Takes the response to a request of work(). Without a response it is an Error (unavailable, timeout), and the
   /// server may still have executed the request.
   void on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now);
+  /// Call this every second, because wake_at() cannot foresee a jump of the API server's clock. Returns false if work()
+  /// has nothing to do.
+  bool on_time(kube::Now now);
   /// Sets whether this process is the leader. Only the leader writes. A standby keeps its views and timers up to date.
   void lead(bool leading, kube::Now now);
 

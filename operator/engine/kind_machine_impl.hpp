@@ -3,6 +3,7 @@
 #include "core/observe/shared_objects.hpp"
 #include "operator/claims/claim_list.hpp"
 #include "operator/engine/claim_reconciler.hpp"
+#include "operator/engine/clock_jump_detector.hpp"
 #include "operator/engine/kind_machine.hpp"
 #include "operator/policies/withholding.hpp"
 #include "operator/primitives/decider.hpp"
@@ -29,6 +30,7 @@ class KindMachine::Impl {
   void on_schemas(const core::KindSchemas& schemas, kube::MonoTime requested_at);
   bool begin_schema_read(kube::MonoTime now) { return fields_.begin_read(now); }
   void on_response(std::uint64_t id, const Result<kube::Response>& response, kube::Now now);
+  bool on_time(kube::Now now);
   void lead(bool leading, kube::Now now);
   std::vector<Outgoing> work(kube::Now now);
   [[nodiscard]] std::optional<kube::MonoTime> wake_at() const;
@@ -64,6 +66,7 @@ class KindMachine::Impl {
   const KindSettings settings_;
   bool leading_ = false;
   kube::MonoTime led_since_{};  // when this process last became the leader
+  ClockJumpDetector clock_jumps_;
   Withholding withholding_{settings_.withhold_grants};
   Journal journal_{kind_.display_name()};
   Statistics statistics_{kind_, settings_.metrics_objects};

@@ -29,6 +29,9 @@ class Withholding {
     }
     return true;
   }
+  void on_clock_jump(kube::Now now) {
+    if (active_until_) active_until_ = now.server + (*end_ - now.mono);
+  }
   /// Returns the end in the server's time, as of the last update(). Nullopt: grants are not withheld.
   [[nodiscard]] const std::optional<kube::WallTime>& active_until() const { return active_until_; }
 

@@ -170,7 +170,9 @@ bool Decider::follow_plan(Entry& entry, const core::Decision& decision, kube::No
   states_[entry].counts = {decision.holding + decision.grants,
                            decision.waiting - std::min(decision.waiting, decision.grants)};
   // Decide again when the server's clock has caught up with the time of the plugin's stored state.
-  if (const auto end = core::future_state_ends(*entry.primitive, now.server))
+  const auto end = core::future_state_ends(*entry.primitive, now.server);
+  states_[entry].has_timer = end || plan.look_again_at;
+  if (end)
     entry.requeue_at(now.mono + std::clamp<kube::Duration>(*end - now.server, min_requeue_if_behind, max_requeue));
   if (plan.look_again_at) {
     const auto present = now.server.time_since_epoch().count();

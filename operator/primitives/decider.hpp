@@ -86,6 +86,8 @@ class Decider {
   void forget(const kube::NamespacedName& primitive) { states_.forget(primitive); }
 
   [[nodiscard]] Counts counts(const Entry& entry) const { return states_[entry].counts; }
+  /// Returns whether the last decision has scheduled the next one for a time of the API server's clock.
+  [[nodiscard]] bool has_timer(const Entry& entry) const { return states_[entry].has_timer; }
   /// Reports in the primitive's status why no decision can be made, and keeps that as failure().
   void report_failure(Entry& entry, const core::Ledger* ledger, NotReadyCause cause, kube::Now now);
   /// Returns what was last given to report_failure(), unless a decision has succeeded since.
@@ -110,6 +112,7 @@ class Decider {
     std::optional<Failure> failure;
     std::optional<Quarantine> quarantine;
     std::optional<TimeSlice> time_slice;
+    bool has_timer = false;
     bool is_limited = false;  // a limit on observed objects was reached and logged
   };
   /// A standby keeps the last states of deleted objects for a takeover. It notes ObservedView's counter of deletions

@@ -28,6 +28,7 @@
 #include "operator/program/missing_plugin_runner.hpp"
 #include "operator/program/staging.hpp"
 
+#include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -149,6 +150,7 @@ class App final : public core::ControllerProcess {
   void start() override {
     history_ = std::make_unique<HistoryRunner>(executor(), client());
     start_kinds();
+    kube::run_in_background(executor(), tick());
     start_pods();
     // Without these two watches the operator still serves all claims of a primitive's own namespace.
     namespaces_ = watch_for_all(core::namespace_watch(), namespaces_health_, &KindRunner::on_namespace);
@@ -208,6 +210,16 @@ class App final : public core::ControllerProcess {
           executor(), client(), pacer(), std::move(kind), settings, [this] { return may_lead(); }, *history_,
           own_namespace()));
       kube::run_in_background(executor(), runners_.back()->run());
+    }
+  }
+
+  /// The election, or else the check for a restore, brings the server's time every few seconds.
+  boost::asio::awaitable<void> tick() {
+    kube::BootTimer timer(executor());
+    while (true) {
+      timer.expires_after(std::chrono::seconds{1});
+      co_await timer.async_wait(boost::asio::use_awaitable);
+      for (auto& runner : runners_) runner->on_tick();
     }
   }
 

@@ -131,6 +131,10 @@ void KindRunner::on_crd(const kube::ViewEvent& event) {
   kube::run_in_background(executor_, read_crds());
 }
 
+void KindRunner::on_tick() {
+  if (machine_.on_time(client_.now())) schedule();
+}
+
 void KindRunner::stop() {
   advance_history();
   publish_history(history_.stop(client_.now()));

@@ -39,6 +39,7 @@ class KindRunner {
   void on_crd(const kube::ViewEvent& event);
   /// Call this when the result of may_lead() may have changed.
   void on_leadership_change() { schedule(); }
+  void on_tick();  // call this every second
   void stop();
 
   [[nodiscard]] const KindMachine& machine() const { return machine_; }

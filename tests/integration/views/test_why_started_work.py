@@ -1,15 +1,9 @@
 """What `kondctl why` and `kondctl check` say if the work does not follow its grant. The tests play the kubelet."""
-import contextlib
-import email.utils
-import http.client
-import http.server
 import json
 import shlex
-import threading
-import time
 
 import pytest
-from harness.credentials import Kubeconfig, allow, default_token, user
+from harness.credentials import allow, default_token, user
 from harness.gated_pods import Pods, gated_pod, pods_account
 from harness.imposed import (
     ADMISSION,
@@ -24,7 +18,8 @@ from harness.jobs import job
 from harness.kinds import LEASE
 from harness.pipelines import PREFIX, follower
 from harness.scenes import elected, leading_programs, scene_in
-from harness.world import Api, wait_for
+from harness.server_clock import shifted_clock
+from harness.world import wait_for
 
 Q = "semaphore.sync.konductor.io/q"
 
@@ -41,39 +36,9 @@ def scene(world, system):
         yield one
 
 
-@contextlib.contextmanager
 def later(world, kubeconfig=None):
-    """Gives a kubeconfig for which the API server's clock is eleven minutes ahead. kondctl reads that clock from the header Date."""
-    api = Api(kubeconfig or world.kubeconfig)
-
-    class Proxy(http.server.BaseHTTPRequestHandler):
-        def forward(self):
-            with contextlib.closing(http.client.HTTPSConnection(api.host.hostname, api.host.port, context=api.context)) as connection:
-                headers = {key: self.headers[key] for key in ("Accept", "Content-Type") if key in self.headers}
-                connection.request(self.command, self.path, self.rfile.read(int(self.headers.get("Content-Length", 0))), headers)
-                response = connection.getresponse()
-                body = response.read()
-            self.send_response_only(response.status)
-            self.send_header("Date", email.utils.formatdate(time.time() + 11 * 60, usegmt=True))
-            self.send_header("Content-Type", response.headers["Content-Type"])
-            self.send_header("Content-Length", str(len(body)))
-            self.send_header("Connection", "close")
-            self.end_headers()
-            self.wfile.write(body)
-
-        do_GET = do_POST = forward
-
-    class Server(http.server.ThreadingHTTPServer):
-        request_queue_size = 128  # `why` sends all its lists at once
-
-    with Server(("127.0.0.1", 0), Proxy) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        config = Kubeconfig(world)
-        config.cluster, config.user = {"server": f"http://127.0.0.1:{server.server_port}"}, {}
-        try:
-            yield config.write()
-        finally:
-            server.shutdown()
+    """Gives a kubeconfig for which the API server's clock is eleven minutes ahead."""
+    return shifted_clock(world, lambda: 11 * 60, kubeconfig)
 
 
 def checked(scene, name, **options):

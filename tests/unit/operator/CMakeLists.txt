@@ -11,6 +11,7 @@ konductor_test(NAME unit_engine
     engine/expired_holders_test.cpp
     engine/holder_reach_test.cpp
     engine/kind_machine_binding_test.cpp
+    engine/kind_machine_clock_test.cpp
     engine/kind_machine_counted_test.cpp
     engine/kind_machine_doubts_test.cpp
     engine/kind_machine_fault_test.cpp
