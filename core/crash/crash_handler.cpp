@@ -85,6 +85,8 @@ std::string_view name_of_signal(int number) {
     case SIGBUS: return "SIGBUS";
     case SIGILL: return "SIGILL";
     case SIGFPE: return "SIGFPE";
+    case SIGTRAP: return "SIGTRAP";
+    case SIGSYS: return "SIGSYS";
     default: return "SIGABRT";
   }
 }
@@ -174,7 +176,8 @@ void on_crash(int number, siginfo_t* signal, void* context) {
   // PID 1 cannot kill itself with a signal, so die() would leave no core dump. A real fault kills PID 1 too, so the
   // handler returns to the instruction that faulted. If the instruction succeeds this time, the timer is still running.
   const bool is_real_fault = signal->si_code > 0;  // the kernel has raised the signal, and not kill() or raise()
-  if (::getpid() != 1 || !is_real_fault) die();
+  const bool would_continue = number == SIGTRAP || number == SIGSYS;  // after the breakpoint or the system call
+  if (::getpid() != 1 || !is_real_fault || would_continue) die();
   std::signal(number, SIG_DFL);
 }
 

@@ -7,10 +7,10 @@
 namespace konductor::core {
 
 /// A thread must not block these signals, or the kernel kills the process at a fault without a report.
-inline constexpr std::array crash_signals{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
+inline constexpr std::array crash_signals{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGSYS, SIGABRT};
 
 /// Makes this process write a report to stderr at each of `crash_signals` and at std::terminate(). The process then
-/// dies by that signal. If it is PID 1, only a real fault can kill it, and otherwise it exits with 128 plus the
+/// dies by that signal. If it is PID 1, only a fault that repeats can kill it, and otherwise it exits with 128 plus the
 /// signal's number. It waits at most half a second for stderr.
 ///
 /// A signal stays as it is if it is ignored or has a handler. So sanitizers keep their handlers, and commands inherit

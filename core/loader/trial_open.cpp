@@ -1,5 +1,6 @@
 #include "core/loader/trial_open.hpp"
 
+#include "core/crash/crash_handler.hpp"
 #include "core/loader/memory_budget.hpp"
 #include "core/loader/memory_watch.hpp"
 
@@ -59,7 +60,7 @@ int child_report = -1;  // only in the child: its terminate handler writes here
   if (const auto memory = MemoryBudget::for_child(used_memory(own_process)))
     std::ignore = limit_own_memory(memory->limit());  // without a thread for that, only the time is limited
   // Remove the crash handlers that were inherited from the parent. The parent reports a crash by the child's signal.
-  for (int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGILL, SIGFPE}) ::signal(signal, SIG_DFL);
+  for (const int signal : crash_signals) ::signal(signal, SIG_DFL);
   child_report = report_to;
   std::set_terminate(&report_exception);
   // Call dlopen() through a volatile pointer, because glibc declares it noexcept. With a direct call clang would remove

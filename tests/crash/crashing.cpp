@@ -60,6 +60,16 @@ namespace ways {
   heap_is_forbidden = false;
 }
 
+[[gnu::noinline]] void hit_breakpoint() {
+  heap_is_forbidden = true;
+#ifdef __x86_64__
+  asm volatile("int3");
+#else
+  std::raise(SIGTRAP);
+#endif
+  heap_is_forbidden = false;
+}
+
 [[gnu::noinline]] int overflow_stack(int depth) {
   heap_is_forbidden = true;
   std::array<volatile char, 1024> used{};
@@ -124,6 +134,8 @@ int main(int argc, char** argv) {  // NOLINT(bugprone-exception-escape)
       {"bus", ways::read_past_end_of_file},
       {"ill", [] { ways::raise_signal(SIGILL); }},
       {"fpe", [] { ways::raise_signal(SIGFPE); }},
+      {"trap", ways::hit_breakpoint},
+      {"sys", [] { ways::raise_signal(SIGSYS); }},
       {"overflow", [] { ways::overflow_stack(0); }},
       {"damaged-stack", ways::damage_stack},
       {"exception", ways::throw_exception},

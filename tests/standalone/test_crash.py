@@ -24,6 +24,8 @@ WAYS = [
     ("bus", signal.SIGBUS, "ways::read_past_end_of_file()", ""),
     ("ill", signal.SIGILL, "ways::raise_signal(int)", ""),
     ("fpe", signal.SIGFPE, "ways::raise_signal(int)", ""),
+    ("trap", signal.SIGTRAP, "ways::hit_breakpoint()", ""),
+    ("sys", signal.SIGSYS, "ways::raise_signal(int)", ""),
     ("overflow", signal.SIGSEGV, "ways::overflow_stack(int)", "frame 47: "),
     ("damaged-stack", signal.SIGSEGV, "ways::damage_stack()", ""),
     ("exception", signal.SIGABRT, "ways::throw_exception()", "FailureE: two?lines and ?[31m a colour\n"),
@@ -110,6 +112,7 @@ def test_a_real_fault_kills_pid_1_by_its_signal_so_that_the_kernel_can_dump_core
 def test_otherwise_pid_1_exits_with_128_plus_the_signal():
     assert crash_as_pid_1("exception").returncode == 128 + signal.SIGABRT
     assert crash_as_pid_1("fpe").returncode == 128 + signal.SIGFPE
+    assert crash_as_pid_1("trap").returncode == 128 + signal.SIGTRAP, "a return from the handler would continue after the breakpoint"
     for way, number in (("null", signal.SIGSEGV), ("exception", signal.SIGABRT)):
         with full_pipe() as blocked:
             assert crash_as_pid_1(way, stderr=blocked).returncode == 128 + number, way
