@@ -13,8 +13,19 @@ from harness.world import BUILD, wait_for
 SHOW_SIGNALS = "import signal; print(signal.getsignal(signal.SIGBUS).name, signal.getsignal(signal.SIGILL).name)"
 
 
+def addresses_in(log, file):
+    return re.findall(rf"frame \d+: (0x\w+) \w+ {re.escape(file.name)}\b", log)
+
+
+def addresses_of_main(program):
+    """Reads only the symbol table. On a busy machine, addr2line needs 20 seconds for the operator's debug information."""
+    symbols = subprocess.check_output(["nm", "--print-size", "--no-sort", program], text=True)
+    start, size = (int(number, 16) for number in re.search(r"(?m)^(\w+) (\w+) [Tt] main$", symbols).groups())
+    return range(start, start + size)
+
+
 def functions_in(log, file):
-    addresses = re.findall(rf"frame \d+: (0x\w+) \w+ {re.escape(file.name)}\b", log)
+    addresses = addresses_in(log, file)
     assert addresses, log
     return subprocess.run(["addr2line", "-fC", "-e", file, *addresses], check=True, capture_output=True, text=True).stdout.splitlines()[::2]
 
@@ -24,8 +35,14 @@ def test_the_operator_logs_its_stack_and_dies_by_the_signal(world):
     with world.operator() as operator:
         assert operator.kill(signal.SIGSEGV) == -signal.SIGSEGV
         operator.says("konductor ", " crashed with SIGSEGV")
-        operator.says("frame 3: ")
-        wait_for("the stack reaches main", lambda: "main" in functions_in("\n".join(operator.lines), BUILD / "bin/konductor"))
+        main = addresses_of_main(BUILD / "bin/konductor")
+
+        def has_whole_stack():
+            """The signal may find the operator deep in a call, and a report ends after 48 frames."""
+            log = "\n".join(operator.lines)
+            return "frame 47: " in log or any(int(address, 16) in main for address in addresses_in(log, BUILD / "bin/konductor"))
+
+        wait_for(lambda: f"the stack reaches main: {operator.lines[-50:]}", has_whole_stack)
 
 
 def test_the_operator_logs_the_stack_of_a_plugin_that_crashes(world):
