@@ -415,6 +415,7 @@ konductor_library(kondctl
     client/missing_role.cpp
     client/operator_logs.cpp
     client/stored_history.cpp
+    client/list_pages.cpp
     client/orphan_sweeper.cpp
     client/read_ahead.cpp
     client/read_queue.cpp
@@ -487,6 +488,7 @@ konductor_library(kondctl
     client/plugin_warnings.hpp
     client/operator_logs.hpp
     client/stored_history.hpp
+    client/list_pages.hpp
     client/orphan_sweeper.hpp
     client/read_ahead.hpp
     client/read_queue.hpp

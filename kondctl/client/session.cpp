@@ -1,11 +1,11 @@
 #include "kondctl/client/session.hpp"
 
+#include "kondctl/client/list_pages.hpp"
 #include "kondctl/client/missing_role.hpp"
 #include "kondctl/os/file.hpp"
 #include "kondctl/os/name_lock.hpp"
 #include "kondctl/os/signals.hpp"
 #include "kondctl/protocol/machine/retry_delay.hpp"
-#include "kube/client/paged_list.hpp"
 #include "kube/http/config_loader.hpp"
 #include "kube/os/clock.hpp"
 #include "kube/os/environment.hpp"
@@ -212,23 +212,14 @@ Result<std::vector<nlohmann::json>> Session::list(const kube::Resource& resource
   std::vector<nlohmann::json> objects;
   kube::ListOptions query;
   query.field_selector = field_selector;
-  kube::PagedList pages(query.limit);
   const std::string operation = "list " + to_string(resource);
-  while (true) {
-    pages.set_next_page(query);
-    auto page = send(kube::list(resource, ns, query), operation, until);
-    if (!page) {
-      if (pages.reduce_after(page.error())) continue;
-      if (!pages.restart_after(page.error())) return std::unexpected(page.error());
-      objects.clear();
-      continue;
-    }
-    if (!pages.take(*page))
-      return std::unexpected(Error{Errc::protocol_violation, operation + ": the API server sent the same page twice"});
-    if (page->contains("items") && (*page)["items"].is_array())
-      for (nlohmann::json& item : (*page)["items"]) objects.push_back(std::move(item));
-    if (!pages.has_more()) return objects;
-  }
+  const PageReader reader{
+      .request_page =
+          [&](const kube::ListOptions& page) { return send(kube::list(resource, ns, page), operation, until); },
+      .consume = [&objects](nlohmann::json&& object) { objects.push_back(std::move(object)); },
+      .restart = [&objects] { objects.clear(); }};
+  if (const auto read = read_pages(query, operation, reader); !read) return std::unexpected(read.error());
+  return objects;
 }
 
 void Session::print_permission_fix(const Result<kube::Response>& response) {

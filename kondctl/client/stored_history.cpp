@@ -2,13 +2,13 @@
 
 #include "core/history/chunk.hpp"
 #include "kondctl/client/elections.hpp"
-#include "kube/client/paged_list.hpp"
+#include "kondctl/client/list_pages.hpp"
 #include "kube/os/clock.hpp"
-#include "kube/values/json_fields.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <fmt/format.h>
+#include <utility>
 
 namespace konductor::kondctl {
 namespace {
@@ -35,18 +35,14 @@ Result<void> read_history_chunks(Session& session, const std::string& series,
   const std::string operation = fmt::format("list {} in namespace {}", to_string(core::chunk_resource()), ns);
   kube::ListOptions options;
   options.label_selector = fmt::format("{}={}", core::series_label, series);
-  kube::PagedList pages(chunks_per_page);
-  while (true) {
-    pages.set_next_page(options);
-    const auto page = session.send(kube::list(core::chunk_resource(), ns, options), operation,
-                                   kube::mono_now() + Session::default_timeout);
-    if (!page) return std::unexpected(explained(page.error(), ns));
-    if (!pages.take(*page))
-      return std::unexpected(Error{Errc::protocol_violation, operation + ": the API server sent the same page twice"});
-    if (const nlohmann::json* items = kube::find_field(*page, "items"); items != nullptr && items->is_array())
-      for (const nlohmann::json& chunk : *items) consume(chunk);
-    if (!pages.has_more()) return {};
-  }
+  options.limit = chunks_per_page;
+  const auto request_page = [&](const kube::ListOptions& page) {
+    return session.send(kube::list(core::chunk_resource(), ns, page), operation,
+                        kube::mono_now() + Session::default_timeout);
+  };
+  return read_pages(options, operation, {request_page, consume}).transform_error([&ns](Error error) {
+    return explained(std::move(error), ns);
+  });
 }
 
 }  // namespace konductor::kondctl
