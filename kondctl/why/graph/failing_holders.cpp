@@ -3,6 +3,7 @@
 #include "core/model/pause.hpp"
 #include "kondctl/tables/primitive_tables.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
+#include "kube/values/text.hpp"
 
 #include <algorithm>
 #include <fmt/format.h>
@@ -67,7 +68,8 @@ void report_failures(Graph& graph, const Snapshot& cluster, NodeId id, const nlo
   Cause cause{core::holders_failing, fmt::format("at {}, {}", graph.subject(id), fact),
               how_to_find_out(graph, cluster, node.ref, failures)};
   if (node.cause && node.cause->reason == core::paused_after_failures) {  // the failures and the pause are one problem
-    node.cause->message += "; " + fact;
+    const std::string since = failures.paused_since ? " since " + kube::one_line(*failures.paused_since) : "";
+    node.cause->message = fmt::format("{} grants nothing, and is paused{}, because {}", graph.subject(id), since, fact);
     node.cause->fixes.insert_range(node.cause->fixes.begin(), cause.fixes);
     cause = *node.cause;
   }

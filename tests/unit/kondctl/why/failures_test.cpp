@@ -90,8 +90,9 @@ TEST(Pause, after_failures_is_one_cause_that_names_them_until_it_is_resumed) {
   world.job("b")["status"]["conditions"] = {{{"type", "Failed"}, {"status", "True"}}};
   world.waits("next", "db");
   EXPECT_THAT(world.reasons("holder/next"), ElementsAre("PausedAfterFailures"));
-  EXPECT_THAT(world.why(""), AllOf(HasSubstr("1 root cause\n"), HasSubstr("have failed: job/a, job/b"),
-                                   HasSubstr("kubectl logs job/b "), HasSubstr("widget proceed db")));
+  const char* pause = "is paused since 2024-01-15T10:00:00Z, because 2 holders have failed: job/a, job/b.";
+  EXPECT_THAT(world.why(""), AllOf(HasSubstr("1 root cause\n"), HasSubstr(pause), HasSubstr("kubectl logs job/b "),
+                                   HasSubstr("widget proceed db")));
   widget["metadata"]["annotations"]["sync.konductor.io/resumed"] = "now";
   EXPECT_THAT(world.reasons("holder/next"), Not(Contains("PausedAfterFailures")));
 }
