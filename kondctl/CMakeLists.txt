@@ -254,6 +254,8 @@ konductor_library(kondctl_views
     why/graph/active_deadlines.cpp
     why/graph/claim_links.cpp
     why/graph/closed_primitives.cpp
+    why/graph/closed_waits.cpp
+    why/graph/common_opening.cpp
     why/graph/deadlock.cpp
     why/graph/expired_holders.cpp
     why/graph/facts.cpp
@@ -298,6 +300,7 @@ konductor_library(kondctl_views
     why/graph/build.hpp
     why/graph/build_steps.hpp
     why/graph/cause.hpp
+    why/graph/common_opening.hpp
     why/graph/deadlock.hpp
     why/graph/facts.hpp
     why/graph/graph.hpp

@@ -14,7 +14,8 @@ namespace konductor::kondctl {
          cause.reason == priority_class_reason || cause.reason == awaits_rollout_reason ||
          cause.reason == imposed_reason || cause.reason == deadline_reason || cause.reason == labelled_replica_reason ||
          cause.reason == holder_finished_reason || cause.reason == shared_unit_reason ||
-         cause.reason == keeps_locks_reason;
+         cause.reason == keeps_locks_reason || cause.reason == common_opening_reason ||
+         cause.reason == unknown_opening_reason;
 }
 
 /// Returns the links with which the chains begin: the paths from the subject through all that it waits for.

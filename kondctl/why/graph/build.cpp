@@ -74,6 +74,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   const NodeId primitive_count = graph.nodes.size();  // so far the graph has only the primitives that exist
   add_claims(graph, cluster);
   // Stage 2: the waits without a claim.
+  find_stopping_workloads(graph, cluster);
   FirstWaits firsts;
   inventory.each<WorkloadFacts>(Source::Content::workloads, [&](const Source&, const auto&, const auto& facts) {
     record_first_wait(graph, facts, firsts);
@@ -104,6 +105,7 @@ Graph build_graph(const Inventory& inventory, Workers workers, kube::WallTime no
   evaluate_progress(graph, cluster);
   find_ignored_revocations(graph, cluster);
   explain_active_deadlines(graph, cluster);
+  explain_closed_waits(graph, cluster);
   find_work_that_must_finish(graph, cluster);
   advise_on_missing(graph);
   report_failing_holders(graph, cluster);

@@ -39,6 +39,7 @@ void explain_closing(Graph& graph, const Snapshot& cluster, NodeId id, const cor
 
 /// Links each primitive to its holders and waiters, and adds what its plugin reports about their claims.
 void add_claims(Graph& graph, const Snapshot& cluster);
+void find_stopping_workloads(Graph& graph, const Snapshot& cluster);  // sets WorkerNode::is_stopping
 /// Workloads with the same list of several requirements form a queue, in which only the first has a claim. This maps
 /// each such queue to the WaitLink of that claim.
 using FirstWaits = std::map<std::string, LinkId>;
@@ -74,6 +75,8 @@ void evaluate_progress(Graph& graph, const Snapshot& cluster);
 void find_ignored_revocations(Graph& graph, const Snapshot& cluster);
 /// Explains how the wait of gated Pods uses up the activeDeadlineSeconds of their Job.
 void explain_active_deadlines(Graph& graph, const Snapshot& cluster);
+/// Says when the primitives that a worker needs are all open, and reports the replicas that wait for a closed one.
+void explain_closed_waits(Graph& graph, const Snapshot& cluster);
 void find_work_that_must_finish(Graph& graph, const Snapshot& cluster);  // fills Graph::must_finish
 /// Sets Link::correction, and adds to the cause of each missing primitive the command that creates it.
 void advise_on_missing(Graph& graph);

@@ -199,6 +199,7 @@ DeploymentFacts read_deployment(const json& object) {
   facts.is_rolling = replaces && !recreates;
   facts.is_changing = (replaces && recreates) || number("status.observedGeneration") < number("metadata.generation");
   facts.replicas = number("spec.replicas");
+  facts.surge = std::max(number("status.replicas"), facts.replicas) - facts.replicas;
   facts.max_unavailable = pod_count_at(object, "spec.strategy.rollingUpdate.maxUnavailable", facts.replicas);
   // If maxSurge is 0 too, Kubernetes lets one Pod be unavailable. It rounds maxSurge up, so only "0%" counts as 0.
   if (facts.max_unavailable == 0 && pod_count_at(object, "spec.strategy.rollingUpdate.maxSurge", /*all=*/100) == 0)

@@ -85,6 +85,7 @@ struct DeploymentFacts {
   bool is_rolling = false;   // it replaces Pods by a rolling update, and is not paused
   bool is_changing = false;  // its controller has not seen the newest spec, or is recreating all Pods
   std::int64_t replicas = 0;
+  std::int64_t surge = 0;                  // how many Pods it has beyond `replicas`
   std::int64_t max_unavailable = 0;        // in Pods
   std::optional<std::string> pod_refusal;  // why the API server refuses its Pods
 };

@@ -27,6 +27,7 @@ struct WorkerNode {
   bool is_running = false;
   bool is_managed = false;        // `konductor jobs` starts it or releases its claims; for a Pod, `konductor pods`
   bool is_seen_working = false;   // one of its Pods runs, and nothing suggests that the Pod's work has ended
+  bool is_stopping = false;       // it was suspended while it ran, and waits again only when its Pods are gone
   bool can_be_recreated = false;  // it has failed, and the user may delete it and create it again
   bool is_duplicate = false;      // a gated Pod that waits exactly as a sibling does; chains show only the sibling
   std::size_t duplicates = 0;     // how many Pods this one stands for in that way
@@ -92,6 +93,7 @@ struct Node {
   }
   [[nodiscard]] const std::vector<LinkId>& queue() const;
   [[nodiscard]] bool is_running() const { return is<WorkerNode>() && as<WorkerNode>().is_running; }
+  [[nodiscard]] bool is_stopping() const { return is<WorkerNode>() && as<WorkerNode>().is_stopping; }
   [[nodiscard]] bool is_duplicate() const { return is<WorkerNode>() && as<WorkerNode>().is_duplicate; }
   [[nodiscard]] bool is_managed() const { return is<WorkerNode>() && as<WorkerNode>().is_managed; }
   [[nodiscard]] bool is_managed_workload() const { return is_managed() && ref.type != pod_type; }

@@ -62,8 +62,8 @@ bool may_wait(const ActionOptions& options) {
   return options.action == Action::wait_for_phase || options.action == Action::evaluate || options.claim.wait;
 }
 
-kube::NamespacedName primitive_of(const Invocation& invocation, const json& pod) {
-  const ActionOptions& options = *invocation.if_action();
+/// `options` are those of the invocation, or of one of its --with claims.
+kube::NamespacedName primitive_of(const ActionOptions& options, const Invocation& invocation, const json& pod) {
   const std::string& default_ns =
       invocation.global.ns.empty() ? text_at(pod, "metadata.namespace") : invocation.global.ns;
   return {options.name_ns.value_or(default_ns), options.name};
@@ -77,7 +77,10 @@ RunningClient client_of(const Invocation& invocation, const json& pod, const jso
   client.since = time_at(status, "state.running.startedAt");
   if (!client.since) client.since = time_at(status, "lastState.terminated.startedAt");
   client.kind = options.kind;
-  client.primitive = primitive_of(invocation, pod);
+  client.primitive = primitive_of(options, invocation, pod);
+  if (options.kind->closes) client.closing.emplace_back(options.kind, client.primitive);
+  for (const ActionOptions& other : options.with)
+    if (other.kind->closes) client.closing.emplace_back(other.kind, primitive_of(other, invocation, pod));
   client.round = options.claim.round.value_or(0);
   // Without the name of a primitive, kondctl waits for the objects that its flags list. The flags are fields of a spec.
   if (options.name.empty())
@@ -103,7 +106,7 @@ const json* last_exit_of(const json& status) {
 
 RequestedPrimitive request_of(const Invocation& invocation, const json& pod, const json& status) {
   const ActionOptions& options = *invocation.if_action();
-  RequestedPrimitive request{options.kind, primitive_of(invocation, pod), std::nullopt};
+  RequestedPrimitive request{options.kind, primitive_of(options, invocation, pod), std::nullopt};
   const json* end = last_exit_of(status);
   const auto refusal = static_cast<int>(options.claim.wait ? ExitCode::timed_out : ExitCode::not_available);
   if (end == nullptr || kube::integer_at(*end, "exitCode") != refusal) return request;

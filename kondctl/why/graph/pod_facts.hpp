@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace konductor::kondctl {
@@ -24,6 +25,8 @@ struct RunningClient {
   kube::NamespacedName primitive;                    // no name: its flags list what it waits for
   std::int64_t round = 0;                            // of a primitive that opens repeatedly; 0: none is named
   std::vector<core::DependencyStatus> dependencies;  // what those flags name
+  /// The primitives of kinds that close, among `primitive` and those of --with.
+  std::vector<std::pair<const core::KindDeclaration*, kube::NamespacedName>> closing;
   bool operator==(const RunningClient&) const = default;
 };
 

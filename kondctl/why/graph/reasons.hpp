@@ -33,6 +33,13 @@ inline constexpr const char* rollout_deadlock_reason = "RolloutDeadlock";
 /// Cause: All holders are replicas, which hold their claims for as long as they run.
 inline constexpr const char* held_by_replicas_reason = "HeldByReplicas";
 
+/// Cause: Pods of a Deployment, StatefulSet, DaemonSet or ReplicaSet wait at a scheduling gate for a closed primitive.
+/// Their replicas are missing, or their rollout stands still, until the primitive opens.
+inline constexpr const char* replicas_missing_reason = "ReplicasMissing";
+
+/// Cause: A workload needs several primitives that open and close, and kondctl has found no time at which all are open.
+inline constexpr const char* no_common_opening_reason = "NoCommonOpening";
+
 /// Cause: A workload holds a lock that others need, while it waits a long time for a rate.
 inline constexpr const char* holder_throttled_reason = "HolderThrottled";
 
@@ -84,8 +91,15 @@ inline constexpr const char* other_gate_reason = "OtherGate";
 
 /// Cause: This remark says that a gated Pod's wait counts against the `activeDeadlineSeconds` of its Job.
 ///
-/// This reason and the next four are only in WorkerNode::remarks.
+/// This reason and the next six are only in WorkerNode::remarks.
 inline constexpr const char* deadline_reason = "ActiveDeadline";
+
+/// Cause: This remark says when all primitives that a workload needs are next open at the same time.
+inline constexpr const char* common_opening_reason = "CommonOpening";
+
+/// Cause: This remark says that kondctl cannot know whether the primitives that a workload needs are ever open at the
+/// same time.
+inline constexpr const char* unknown_opening_reason = "CommonOpeningUnknown";
 
 /// Cause: This remark says that a waiting workload keeps its locks, because it has given them back three times.
 inline constexpr const char* keeps_locks_reason = "KeepsLocks";

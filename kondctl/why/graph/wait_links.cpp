@@ -2,6 +2,7 @@
 #include "core/model/reasons.hpp"
 #include "jobs/claims/claim_step.hpp"
 #include "jobs/claims/demand.hpp"
+#include "jobs/workloads/annotation_values.hpp"
 #include "kondctl/tables/claim_tables.hpp"
 #include "kondctl/why/graph/build_steps.hpp"
 #include "kondctl/why/graph/reasons.hpp"
@@ -172,6 +173,22 @@ Cause explain_missing_claim(const Graph& graph, NodeId id, const jobs::Workload&
 
 }  // namespace
 
+void find_stopping_workloads(Graph& graph, const Snapshot& cluster) {
+  for (LinkId id = 0; id < graph.links.size(); ++id) {
+    Node& node = graph.nodes[graph.links[id].to];
+    if (!graph.links[id].is<HoldLink>() || !node.is_managed_workload() || node.cause) continue;
+    const WorkloadFacts* facts = cluster.workload_at(node);
+    const ClaimRecord* record = cluster.claim_at(graph, id);
+    if (facts == nullptr || record == nullptr || !facts->job.is_waiting()) continue;
+    const auto used = jobs::split_list(facts->job.annotation(jobs::started_annotation));
+    if (!std::ranges::contains(used, record->view.claim.metadata.uid)) continue;
+    node.state = "is suspended and waits for its Pods to end";
+    node.since.reset();
+    node.as<WorkerNode>().is_stopping = true;
+    node.as<WorkerNode>().symptom = "it is suspended, and keeps its claims until its Pods are gone";
+  }
+}
+
 void record_first_wait(const Graph& graph, const WorkloadFacts& facts, FirstWaits& firsts) {
   if (!facts.job.is_waiting() || facts.needs.all.size() < 2) return;
   const auto id = graph.find(incarnation_of(facts.job).ref);
@@ -200,6 +217,7 @@ void add_waits(Graph& graph, const Snapshot& cluster, const WorkloadFacts& facts
   // A workload that requests nothing still gets a node if `needs.event` says why, as when its request is invalid.
   if (facts.needs.all.empty() && !facts.needs.event) return;
   const NodeId id = add_worker(graph, cluster, incarnation_of(job));
+  if (graph.nodes[id].is_stopping()) return;
   std::vector<std::pair<const jobs::Requirement*, NodeId>> needs;
   std::vector<bool> met;
   for (const jobs::Requirement& need : facts.needs.all) {

@@ -52,6 +52,26 @@ def test_views_say_when_it_opens_and_find_no_fault(world: World, ns: str, operat
         assert metric(operator, ns, "konductor_object_blocked") == {}
 
 
+def test_why_says_whether_two_windows_overlap(world: World, ns: str, operator: Operator) -> None:
+    def daily(first: int, last: int) -> list[str]:
+        return ["-".join(rfc3339(start + hours * 3600)[11:16] for hours in (first, last))]
+
+    start = time.time() // 60 * 60
+    for name, hours in (("early", (2, 5)), ("late", (4, 6)), ("later", (5, 7))):
+        Window(world, ns, name).create(open=daily(*hours)).shows("Closed")
+    for name in ("late", "later"):
+        world.api.create(ns, "jobs", {
+            "apiVersion": "batch/v1", "kind": "Job",
+            "metadata": {"name": name, "labels": {"sync.konductor.io/wait": "true"},
+                         "annotations": {"sync.konductor.io/for": f"window/early, window/{name}", "sync.konductor.io/waiting": "Waiting: it is closed"}},
+            "spec": {"suspend": True, "template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "c", "image": "none"}]}}}})
+    assert f"next the case at {rfc3339(start + 4 * 3600)}" in said(world, ns, "why", "job/late")
+    assert "that does not happen before" in said(world, ns, "why", "job/later")
+    with Command(world, ns, "early", "--wait", "--with=window/later", "--holder=script", kind="window", script="true"):
+        wait_for("the command waits", lambda: [reason(one) for one in Window(world, ns).claims()] == ["Closed"])
+        assert "kondctl cannot see whether one of them is closed" in said(world, ns, "why", "holder/script")
+
+
 @pytest.mark.parametrize(("spec", "why", "words"), [
     ({"open": ["2020-01-01/2020-01-02"]}, "NeverOpens", "will never open again"),
     ({"timeZone": "Europe/Berln"}, "InvalidSpec", "Did you mean Europe/Berlin?"),

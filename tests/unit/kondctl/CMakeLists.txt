@@ -80,6 +80,7 @@ target_compile_definitions(unit_kondctl PRIVATE RETRY_AFTER_CASES="${PROJECT_SOU
 konductor_test(NAME unit_kondctl_views
   SOURCES
     why/claim_list_test.cpp
+    why/closed_waits_test.cpp
     why/failures_test.cpp
     why/fixes_test.cpp
     why/deadlock_test.cpp

@@ -47,8 +47,42 @@ Result<core::Plan> look_at_jobs(const core::Observation& seen) {
   return plan;
 }
 
+Result<core::Facts> read_hours(const core::FactsInput& asked) {
+  using Answer = core::Availability::Answer;
+  constexpr std::int64_t hour = 3'600'000'000;
+  const json spec = json::parse(asked.primitive.spec);
+  core::Facts facts;
+  if (spec.contains("silent")) return facts;
+  const std::int64_t first = now.time_since_epoch().count() / hour;
+  const auto is_open = [&](std::int64_t at) {
+    const bool is_over = at - first >= spec.value("hoursLeft", at);
+    return !is_over && spec["from"] <= at % spec.value("period", 24) && at % spec.value("period", 24) < spec["to"];
+  };
+  const std::int64_t present = asked.primitive.now / hour;
+  facts.availability.answer = is_open(present) ? Answer::available : Answer::not_yet;
+  facts.usage = {true, core::Usage::no_limit, 0, is_open(present) ? "open" : "closed"};
+  for (std::int64_t at = present + 1; at < present + 100 && facts.changes_at == 0; ++at)
+    if (is_open(at) != is_open(present)) facts.changes_at = at * hour;
+  return facts;
+}
+
+core::KindDeclaration shop_kind() {
+  core::KindDeclaration kind;
+  kind.plugin_name = "shop";
+  kind.names = {"Shop", "shops", "shop", ""};
+  kind.claim = {"Visit", "visits", "visit", ""};
+  kind.primitive_field = "shop";
+  kind.use_within = 5'000'000;
+  kind.closes = true;
+  kind.wait.open_phase = "Open";
+  kind.commands = {{core::Action::run, "run", "Start a command if it is open", {}, {}}};
+  kind.decide = [](const core::Observation&) -> Result<core::Plan> { return core::Plan{}; };
+  kind.facts.describe = read_hours;
+  return kind;
+}
+
 std::vector<core::KindDeclaration> deciding_kinds() {
-  std::vector kinds = {widget_kind(), mobile_kind()};
+  std::vector kinds = {widget_kind(), mobile_kind(), shop_kind()};
   kinds[0].limits_starts = true;
   kinds[0].counts_failures = true;
   kinds[0].pauses = true;
@@ -89,6 +123,20 @@ json& GraphWorld::mobile(const std::string& name, const std::vector<std::string>
   for (const std::string& job : jobs) object["spec"]["threads"].push_back({{"name", job}});
   object["status"] = {{"phase", "Askew"}, {"hold", fmt::format("0/{}", jobs.size())}};
   return object;
+}
+
+json& GraphWorld::shop(const std::string& name, int from, int to) {
+  json& object = add("shops", name);
+  object["spec"] = {{"from", from}, {"to", to}};
+  object["status"] = {{"phase", from <= 10 && 10 < to ? "Open" : "Closed"}, {"observedGeneration", 1}};
+  return object;
+}
+
+json& GraphWorld::visits(const std::string& who, const std::string& shop) {
+  json& visit = waits(who, shop);
+  objects_.back().first = "visits";
+  visit["spec"]["shop"] = shop;
+  return visit;
 }
 
 json& GraphWorld::waits(const std::string& who, const std::string& widget, int size) {

@@ -17,6 +17,10 @@ class GraphWorld {
  public:
   nlohmann::json& widget(const std::string& name, int size);
   nlohmann::json& mobile(const std::string& name, const std::vector<std::string>& jobs);
+  /// A shop is open from the hour `from` until the hour `to` of each spec.period, by default a day, for spec.hoursLeft.
+  /// With spec.silent, its plugin states nothing.
+  nlohmann::json& shop(const std::string& name, int from, int to);
+  nlohmann::json& visits(const std::string& who, const std::string& shop);  // a claim that waits
   /// `who` is "pod/NAME", "job/NAME" or the name of a holder.
   nlohmann::json& holds(const std::string& who, const std::string& widget, int size = 1);
   nlohmann::json& waits(const std::string& who, const std::string& widget, int size = 1);
