@@ -15,12 +15,12 @@ using std::chrono::seconds;
 /// A primitive may never close, or close in centuries.
 constexpr kube::Duration max_advance = std::chrono::days{1};
 
-/// A primitive counts as closed until an operator has opened it. A missing or invalid primitive does not stop the
-/// clock.
+/// A primitive counts as closed until an operator has opened it. A primitive that is missing, is invalid or will never
+/// open does not stop the clock.
 bool is_closed(const Requirements& requirements, kube::WallTime now) {
   return std::ranges::any_of(requirements.all, [now](const Requirement& requirement) {
     const core::Closing closing = requirement.closing();
-    return closing.is_closed || closing.stops_work_at(now);
+    return (closing.is_closed || closing.stops_work_at(now)) && !requirement.watched->state.stalled;
   });
 }
 

@@ -68,8 +68,8 @@ std::optional<std::string> find_spec_warning(const core::KindDeclaration& kind, 
   if (!primitive || !kind.decide) return std::nullopt;
   const auto cause = cause_of_refusal(decide_as_new(kind, *primitive, now));
   if (!cause) return std::nullopt;
-  const std::string warning = fmt::format("{} {} cannot work with this spec: {}", kind.names.singular,
-                                          kube::to_string(primitive->name), kube::one_line(*cause, max_cause_bytes));
+  std::string warning = fmt::format("{} {} cannot work with this spec: {}", kind.names.singular,
+                                    kube::to_string(primitive->name), kube::one_line(*cause, max_cause_bytes));
   if (primitive->uid.empty()) return warning;  // it is not stored
   return fmt::format("{}. To correct it, run `{}`", warning, correcting_command(kind, primitive->name));
 }

@@ -75,6 +75,7 @@ InMonth read_after_ordinal(RangeReader& reader, std::size_t first, Days& days) {
   if (!take_day(reader)) {
     days.weekdays.reset().set(reader.weekday());
     width = days.weekdays.size();
+    if (reader.take('-')) reader.fail("it names several days; give it times, as in fourth Thu of Nov 00:00-Fri 24:00");
   }
   const auto part = from_to<longest_month>(0, width - 1);
   for (std::size_t i = 0; i < last_ordinal; ++i)

@@ -18,19 +18,15 @@ using plugin::Claim;
 using plugin::Input;
 using plugin::Sink;
 
-bool has_endless_override(const Phase& phase) {
-  return phase.is_overridden && !phase.end_of_override;
-}
-
 /// Returns whether the ranges keep the Window closed for ever. An override without an end does not count, because the
 /// user is expected to remove it.
 bool never_opens(const Phase& phase) {
-  return !phase.is_open && !phase.until && !has_endless_override(phase);
+  return !phase.is_open && !phase.until && !phase.awaits_user;
 }
 
 std::string phase_in_words(const Schedule& schedule, const Phase& phase) {
   const std::string state = phase.is_open ? "open" : "closed";
-  if (has_endless_override(phase)) return state + " until somebody removes its override";
+  if (phase.awaits_user) return state + " until somebody removes its override";
   if (never_opens(phase)) return "closed, and will never open again";
   if (!phase.until) return "open, and will never close";
   return state + (phase.is_overridden ? " by its override, and stays so until " : " until ") +
@@ -151,6 +147,7 @@ plugin::Answer describe(const plugin::Question& question, const plugin::Facts& f
   facts.remark("it is " + summary);
   if (phase.end_of_override && override_at(*schedule, *phase.end_of_override) != nullptr)
     facts.remark("then the earlier `close` applies again, unless you end it with `resume`");
+  if (phase.awaits_user) facts.remark("its ranges have no effect until you run `resume`");
   if (schedule->overridden && !phase.is_overridden)
     facts.remark("its override has no effect, because until has passed");
   for (const std::string& remark : schedule->remarks) facts.remark(remark);

@@ -156,7 +156,10 @@ std::optional<std::size_t> RangeReader::find_month() const {
 
 std::optional<std::string> RangeReader::find_known_mistake() const {
   if (text_.contains('*')) return "cron expressions are not supported";
-  if (word() == "am" || word() == "pm") return "times have 24 hours, so 5:00pm is 17:00";
+  if (word() == "after" || (rest_.starts_with('+') && !text_.contains(':')))
+    return "a day cannot be relative to another; the Saturday after the second Tuesday is Sat day 12-18";
+  if (const std::string_view letters = word().substr(digits()); letters == "am" || letters == "pm")
+    return "times have 24 hours, so 5:00pm is 17:00";
   const bool is_abbreviation = (word().size() == 3 || word().size() == 4) && word() != "last" &&
                                !plugin::one_of("st dt et", word().substr(word().size() - 2)).empty();
   const bool is_zone = word() == "z" || word() == "utc" || rest_.starts_with('+') || rest_.starts_with('(') ||

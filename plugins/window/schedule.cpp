@@ -9,7 +9,8 @@
 namespace konductor::window {
 namespace {
 
-constexpr Minute never = std::numeric_limits<Minute>::max() / 2;     // leaves room for an offset
+constexpr Minute never = std::numeric_limits<Minute>::max() / 2;  // leaves room for an offset
+constexpr Time end_of_time = std::numeric_limits<Time>::max();
 constexpr Minute longest_span = minutes_per_week + minutes_per_day;  // from the start of a Recurring's day
 /// Days that recur at all recur within this time. The slowest are those such as a Saturday on 29 February.
 constexpr Minute longest_recurrence = Minute{41} * 366 * minutes_per_day;
@@ -125,6 +126,8 @@ std::optional<Time> first_time_with(const Search& search, Time from, bool is_ope
 std::optional<Override> freeze_under(const std::optional<Override>& overridden, const std::optional<Override>& stored) {
   if (!overridden) return std::nullopt;
   if (overridden->is_open) return overridden->until ? stored : std::nullopt;
+  const bool is_shorter = stored && overridden->until && *overridden->until < stored->until.value_or(end_of_time);
+  if (is_shorter && !stored->note.empty() && stored->note != overridden->note) return stored;
   // The API server would round a time that is centuries before 1970.
   const bool has_ended_before_1970 = overridden->until.value_or(0) < 0;
   return has_ended_before_1970 ? std::nullopt : overridden;
@@ -132,7 +135,7 @@ std::optional<Override> freeze_under(const std::optional<Override>& overridden, 
 
 const Override* override_at(const Schedule& schedule, Time time) {
   for (const auto* candidate : {&schedule.overridden, &schedule.freeze})
-    if (*candidate && time < (*candidate)->until.value_or(std::numeric_limits<Time>::max())) return &**candidate;
+    if (*candidate && time < (*candidate)->until.value_or(end_of_time)) return &**candidate;
   return nullptr;
 }
 
@@ -144,10 +147,11 @@ Phase phase_at(const Schedule& schedule, Time now) {
     return {.is_open = is_open, .until = first_time_with(search, now, !is_open), .end_of_override = {}};
   }
   Phase phase{.is_open = applying->is_open, .is_overridden = true, .until = {}, .end_of_override = applying->until};
-  if (!applying->until) return phase;
-  // Only a freeze can follow an override, and only after an opening. The ranges may instead continue the same phase.
-  const bool is_frozen_next = override_at(schedule, *applying->until) != nullptr;
-  phase.until = is_frozen_next ? applying->until : first_time_with(search, *applying->until, !phase.is_open);
+  // Only the freeze can follow an override. Like the ranges, it may continue the same phase.
+  const Override* next = applying->until ? override_at(schedule, *applying->until) : nullptr;
+  const std::optional<Time> end = next != nullptr && !phase.is_open ? next->until : applying->until;
+  phase.awaits_user = !end;
+  if (end) phase.until = next != nullptr && phase.is_open ? *end : first_time_with(search, *end, !phase.is_open);
   return phase;
 }
 

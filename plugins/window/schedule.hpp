@@ -32,11 +32,13 @@ struct Schedule {
 struct Phase {
   bool is_open = false;
   bool is_overridden = false;
+  bool awaits_user = false;             // the phase stays until somebody removes the override
   std::optional<Time> until;            // when `is_open` changes; absent: it never does
   std::optional<Time> end_of_override;  // the phase may stay the same then, but its cause changes
 };
 
-/// Returns the freeze that the state must have for the spec's override. Only an opening with an end keeps `stored`.
+/// Returns the freeze that the state must have for the spec's override. An opening with an end keeps `stored`. So does
+/// a shorter freeze if `stored` has another note, because two people then have their own reasons.
 [[nodiscard]] std::optional<Override> freeze_under(const std::optional<Override>& overridden,
                                                    const std::optional<Override>& stored);
 

@@ -50,8 +50,9 @@ constexpr std::string range_pattern() {
       "(" + days + ")?(" + comma + time + to + "(" + weekday + "|" + month + number + ")?" + time + ")?";
   const std::string until = "[^ -,.0-~]" + blanks;  // a dash or a slash
   const std::string dated = date + "((" + time + ")?" + until + date + "(" + time + ")?|" + time + until + time + ")?";
-  return with_advice("a range such as Mon-Fri 22:00-06:00, third Sat, Dec 24-Jan 2 or 2027-12-24",
-                     blanks + R"(\\b()" + recurring + "|" + dated + ")(#.*)?");
+  return with_advice(
+      "a range such as Mon-Fri 22:00-06:00, third Sat, Dec 24-Jan 2 or 2027-12-24, without a time zone, and not cron",
+      blanks + R"(\\b()" + recurring + "|" + dated + ")(#.*)?");
 }
 
 /// Accepts any region and city, because a list of all zones would make the error unreadable.

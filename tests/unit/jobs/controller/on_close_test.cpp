@@ -337,5 +337,15 @@ TEST(UsedTimeout, fails_a_job_after_the_sum_of_its_open_hours) {
   EXPECT_TRUE(cluster.has_failed());
 }
 
+TEST(UsedTimeout, counts_while_the_primitive_will_never_open) {
+  Restarts cluster{.job = waiting_job("door/d", {{jobs::timeout_annotation, "30s"}}).object()};
+  cluster.the_door = door_until("Closed", std::nullopt);
+  cluster.run_for(100s);
+  EXPECT_FALSE(cluster.has_failed());
+  cluster.the_door["status"]["conditions"] = {condition("Stalled", "True", "NeverOpens", "its ranges are over")};
+  cluster.run_for(32s);
+  EXPECT_TRUE(cluster.has_failed());
+}
+
 }  // namespace
 }  // namespace konductor::test::closing

@@ -93,6 +93,10 @@ TEST(WindowRange, is_refused_with_its_cause_and_an_example) {
       {"Mon 9:00-17:00 Europe/Berlin", "the field timeZone"},
       {"9:00 PST-17:00 PST", "the field timeZone"},
       {"Sat UTC+2", "the field timeZone"},
+      {"Sat after second Tue", "Sat day 12-18"},
+      {"second Tue+3", "Sat day 12-18"},
+      {"fourth Thu-Fri of Nov", "fourth Thu of Nov 00:00-Fri 24:00"},
+      {"8am-10pm", "times have 24 hours"},
       {"day 32", "a number from 1 to 31"},
       {"day 31 of Apr,Jun", "these months have no such day"},
       {"Feb 30", "that month has no day 30"},
@@ -237,9 +241,9 @@ TEST(WindowDecision, grants_nothing_while_closed_and_asks_to_be_called_at_the_op
 }
 
 TEST(WindowDecision, continues_a_freeze_after_an_opening_with_an_end) {
-  const auto spec = [](const std::string& phase, const std::string& until = "") {
+  const auto spec = [](const std::string& phase, const std::string& until = "", const std::string& note = "") {
     JsonWriter overridden;
-    overridden.string("phase", phase);
+    overridden.string("phase", phase).string("note", note);
     if (!until.empty()) overridden.string("until", "2027-01-06T" + until + ":00Z");
     return JsonWriter().json("override", overridden.text()).text();
   };
@@ -254,6 +258,10 @@ TEST(WindowDecision, continues_a_freeze_after_an_opening_with_an_end) {
       {{spec("Closed"), "{}", hotfix}, "OOOO"},
       {{spec("Closed"), spec("Open"), hotfix}, "OOOO"},
       {{spec("Closed"), hotfix, spec("Closed", "14:00")}, "CCOO"},
+      {{spec("Closed", "", "INC-2"), spec("Closed", "13:00", "restart")}, "CCCC"},
+      {{spec("Closed", "15:00", "INC-2"), spec("Closed", "13:00")}, "CCCO"},
+      {{spec("Closed", "13:00", "INC-2"), spec("Closed", "14:00", "restart")}, "CCOO"},
+      {{spec("Closed", "", "INC-2"), spec("Closed", "13:00", "INC-2")}, "COOO"},
       {{hotfix}, "OOOO"}};
   for (const auto& [specs, phases] : cases) {
     SCOPED_TRACE(testing::PrintToString(specs));
