@@ -10,10 +10,10 @@ namespace {
 
 constexpr std::array<std::size_t, 12> month_lengths{31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};  // in a leap year
 constexpr std::size_t february = 1;
-constexpr std::size_t shortest_month = 28;
-constexpr std::size_t leap_day = (february * longest_month) + shortest_month;
+constexpr std::size_t min_month_days = 28;
+constexpr std::size_t leap_day = (february * max_month_days) + min_month_days;
 
-using DaysOfMonth = std::bitset<longest_month>;
+using DaysOfMonth = std::bitset<max_month_days>;
 using Months = std::bitset<12>;
 
 /// The days of a month that a range names, as in Days.
@@ -39,10 +39,10 @@ bool take_day(RangeReader& reader) {
 }
 
 InMonth read_day_numbers(RangeReader& reader) {
-  InMonth named{.days = read_list<longest_month>(reader, &RangeReader::day_of_month), .days_from_end = {}};
+  InMonth named{.days = read_list<max_month_days>(reader, &RangeReader::day_of_month), .days_from_end = {}};
   // "day 28-31" and "day 30-2" have a day in each month. "day 30-31" has none in February.
-  const bool continues_in_next_month = named.days[longest_month - 1] && named.days[0] && named.days[1];
-  for (std::size_t day = shortest_month; day < longest_month && !continues_in_next_month; ++day)
+  const bool continues_in_next_month = named.days[max_month_days - 1] && named.days[0] && named.days[1];
+  for (std::size_t day = min_month_days; day < max_month_days && !continues_in_next_month; ++day)
     if (named.days[day] && !named.days[day - 1]) named.needed_length = day + 1;
   return named;
 }
@@ -61,7 +61,7 @@ std::optional<std::size_t> take_ordinal(RangeReader& reader) {
 InMonth read_after_ordinal(RangeReader& reader, std::size_t first, Days& days) {
   InMonth named;
   if (first == last_ordinal && reader.at_number()) {
-    named.days_from_end = from_to<longest_month>(0, reader.day_of_month());
+    named.days_from_end = from_to<max_month_days>(0, reader.day_of_month());
     if (!take_day(reader)) reader.fail_expecting("the word \"days\"");
     return named;
   }
@@ -77,11 +77,11 @@ InMonth read_after_ordinal(RangeReader& reader, std::size_t first, Days& days) {
     width = days.weekdays.size();
     if (reader.take('-')) reader.fail("it names several days; give it times, as in fourth Thu of Nov 00:00-Fri 24:00");
   }
-  const auto part = from_to<longest_month>(0, width - 1);
+  const auto part = from_to<max_month_days>(0, width - 1);
   for (std::size_t i = 0; i < last_ordinal; ++i)
     if (ordinals[i]) named.days |= part << (i * width);
   if (ordinals[last_ordinal]) named.days_from_end = part;
-  if (named.days[shortest_month])
+  if (named.days[min_month_days])
     reader.remark = "skips each month that has only four such days. To get one in each month, write \"last\"";
   return named;
 }
@@ -105,10 +105,10 @@ Days read_weekly_or_monthly(RangeReader& reader) {
   bool exists = named.days_from_end.any();
   for (std::size_t month = 0; month < months.size(); ++month) {
     if (!months[month]) continue;
-    exists = exists || (named.days & from_to<longest_month>(0, month_lengths.at(month) - 1)).any();
-    days.dates |= Dates{named.days.to_ullong()} << (month * longest_month);
-    days.dates_from_end |= Dates{named.days_from_end.to_ullong()} << (month * longest_month);
-    if (named.needed_length > (month == february ? shortest_month : month_lengths.at(month)))
+    exists = exists || (named.days & from_to<max_month_days>(0, month_lengths.at(month) - 1)).any();
+    days.dates |= Dates{named.days.to_ullong()} << (month * max_month_days);
+    days.dates_from_end |= Dates{named.days_from_end.to_ullong()} << (month * max_month_days);
+    if (named.needed_length > (month == february ? min_month_days : month_lengths.at(month)))
       reader.remark = "skips each month that has no day " + std::to_string(named.needed_length) +
                       ". For the end of each month, write \"last day\"";
   }
@@ -119,7 +119,7 @@ Days read_weekly_or_monthly(RangeReader& reader) {
 std::size_t read_date_in(RangeReader& reader, std::size_t month) {
   const std::size_t day = reader.day_of_month();
   if (day >= month_lengths.at(month)) reader.fail("that month has no day " + std::to_string(day + 1));
-  return (month * longest_month) + day;
+  return (month * max_month_days) + day;
 }
 
 /// The bits of a date, or of a whole month.
@@ -131,8 +131,8 @@ struct Period {
 /// Reads "Dec" or "Dec 24". After a date, "26" is another day of that month.
 Period read_period(RangeReader& reader, const std::optional<Period>& previous) {
   const bool omits_month = previous && previous->first == previous->last && reader.at_number();
-  const std::size_t month = omits_month ? previous->last / longest_month : reader.month();
-  if (!reader.at_number()) return {month * longest_month, ((month + 1) * longest_month) - 1};
+  const std::size_t month = omits_month ? previous->last / max_month_days : reader.month();
+  if (!reader.at_number()) return {month * max_month_days, ((month + 1) * max_month_days) - 1};
   const std::size_t date = read_date_in(reader, month);
   return {date, date};
 }
@@ -144,7 +144,7 @@ Days read_yearly(RangeReader& reader) {
   for (bool has_more = true; has_more; has_more = reader.continues_list()) {
     const Period from = read_period(reader, to);
     to = reader.take('-') ? read_period(reader, from) : from;
-    if (to->last < from.first && to->last / longest_month == from.first / longest_month)
+    if (to->last < from.first && to->last / max_month_days == from.first / max_month_days)
       reader.fail("its last date is before its first date");
     if (from.first == leap_day && to->last == leap_day) reader.remark = "applies to Feb 29 only in leap years";
     days.dates |= from_to<Dates{}.size()>(from.first, to->last);

@@ -8,9 +8,9 @@
 
 namespace konductor::window {
 
-inline constexpr std::size_t longest_month = 31;
-/// One bit for each day of a year, at `month * longest_month + day`. Bits such as that of 30 February have no effect.
-using Dates = std::bitset<12 * longest_month>;
+inline constexpr std::size_t max_month_days = 31;
+/// One bit for each day of a year, at `month * max_month_days + day`. Bits such as that of 30 February have no effect.
+using Dates = std::bitset<12 * max_month_days>;
 
 /// Days that recur each week, month or year. "third Sat" is a Saturday that is one of the days 15 to 21 of its month.
 /// The default is every day.
@@ -21,7 +21,7 @@ struct Days {
 
   [[nodiscard]] bool is_weekly() const { return dates.all(); }
   [[nodiscard]] bool has(const Date& date) const {
-    const std::size_t month = date.month * longest_month;
+    const std::size_t month = date.month * max_month_days;
     return weekdays[date.weekday] && (dates[month + date.day] || dates_from_end[month + date.days_left]);
   }
 };

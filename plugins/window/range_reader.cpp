@@ -28,7 +28,7 @@ std::string normalized(std::string_view text) {
   return plain;
 }
 
-constexpr std::size_t shortest_name = 3;  // of a day or month
+constexpr std::size_t min_name_letters = 3;  // of a day or month
 
 bool has_one_or_two(std::size_t digits) {
   return digits == 1 || digits == 2;
@@ -139,7 +139,7 @@ std::size_t RangeReader::digits(std::size_t from) const {
 std::optional<std::size_t> RangeReader::find_weekday() const {
   constexpr std::array<std::string_view, 7> names{"mondays", "tuesdays",  "wednesdays", "thursdays",
                                                   "fridays", "saturdays", "sundays"};
-  for (std::size_t i = 0; i < names.size() && word().size() >= shortest_name; ++i)
+  for (std::size_t i = 0; i < names.size() && word().size() >= min_name_letters; ++i)
     if (names.at(i).starts_with(word())) return i;
   return std::nullopt;
 }
@@ -150,7 +150,7 @@ std::optional<std::size_t> RangeReader::find_month() const {
                                                    "september", "october",  "november", "december"};
   const std::string_view typed = word() == "sept" ? "sep" : word();
   for (std::size_t i = 0; i < names.size(); ++i)
-    if (typed == names.at(i) || typed == names.at(i).substr(0, shortest_name)) return i;
+    if (typed == names.at(i) || typed == names.at(i).substr(0, min_name_letters)) return i;
   return std::nullopt;
 }
 

@@ -52,7 +52,7 @@ std::vector<Recurring> read_end_in_year(RangeReader& reader, const Days& days, M
   const Minute end = as_end(reader.time());
   if (days.dates.count() != 1 || !days.weekdays.all() || days.dates_from_end.any())
     reader.fail("if it ends on a date, it must begin on exactly one date");
-  const bool is_in_one_month = first_date / longest_month == last_date / longest_month;
+  const bool is_in_one_month = first_date / max_month_days == last_date / max_month_days;
   if (is_in_one_month && std::pair(last_date, end) <= std::pair(first_date, first))
     reader.fail("its end is not after its beginning");
   if (first_date == last_date) return {{days, {first, end}}};

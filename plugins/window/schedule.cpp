@@ -11,9 +11,9 @@ namespace {
 
 constexpr Minute never = std::numeric_limits<Minute>::max() / 2;  // leaves room for an offset
 constexpr Time end_of_time = std::numeric_limits<Time>::max();
-constexpr Minute longest_span = minutes_per_week + minutes_per_day;  // from the start of a Recurring's day
+constexpr Minute max_span = minutes_per_week + minutes_per_day;  // from the start of a Recurring's day
 /// Days that recur at all recur within this time. The slowest are those such as a Saturday on 29 February.
-constexpr Minute longest_recurrence = Minute{41} * 366 * minutes_per_day;
+constexpr Minute max_recurrence = Minute{41} * 366 * minutes_per_day;
 
 /// Finds the times at which ranges give a phase.
 class Search {
@@ -85,7 +85,7 @@ class Search {
     if (range.dated) dated_.push_back({*range.dated, closes});
     for (const Recurring& times : range.recurring) {
       recurring_.push_back({&times, closes});
-      if (!times.days.is_weekly()) recurrence_ = longest_recurrence;
+      if (!times.days.is_weekly()) recurrence_ = max_recurrence;
     }
   }
 
@@ -94,7 +94,7 @@ class Search {
   [[nodiscard]] std::optional<Minute> first_clock_with(bool is_open, Span stretch, Reach reach) const {
     if (is_open && reach.closed >= stretch.end) return std::nullopt;
     Minute clock = stretch.first;
-    for (Minute day = start_of_day(clock) - longest_span; day < stretch.end; day += minutes_per_day) {
+    for (Minute day = start_of_day(clock) - max_span; day < stretch.end; day += minutes_per_day) {
       const Date date = date_at(day);
       for (const auto& [times, closes] : recurring_) {
         if (!times->days.has(date)) continue;
