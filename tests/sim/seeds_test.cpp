@@ -89,7 +89,7 @@ const Case cases[] = {
     {"lease_with_a_long_ttl", "lease", {.clients = 8, .limit = 1, .long_ttl = true}, 16, 20},
     {"token_bucket", "bucket", {.clients = 8, .limit = 4, .most_units = 3, .recreate = true}, 100},
     {"once", "once", {.clients = 10, .recreate = true, .change_limit = true}, 32, 20},
-    {"once_of_several_namespaces", "once", {.clients = 10, .namespaces = 3}, 8, 20},
+    {"once_of_several_namespaces", "once", {.clients = 10, .namespaces = 3}, 32, 5},
     {"pool_that_is_edited",
      "pool",
      {.clients = 8, .limit = 3, .most_units = 2, .recreate = true, .change_limit = true},
