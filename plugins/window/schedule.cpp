@@ -151,7 +151,7 @@ Phase phase_at(const Schedule& schedule, Time now) {
   const Override* next = applying->until ? override_at(schedule, *applying->until) : nullptr;
   const std::optional<Time> end = next != nullptr && !phase.is_open ? next->until : applying->until;
   phase.awaits_user = !end;
-  if (end) phase.until = next != nullptr && phase.is_open ? *end : first_time_with(search, *end, !phase.is_open);
+  if (end) phase.until = next != nullptr && phase.is_open ? end : first_time_with(search, *end, !phase.is_open);
   return phase;
 }
 
